@@ -3,7 +3,8 @@
 import { join } from 'node:path/posix';
 import { mapIn, parseJson } from '../core/value.ts';
 import { numberIn, textIn, textsIn } from '../etcd/client/json.ts';
-import { REPLACED, type Snapshot, type SnapshotDisks, type SnapshotStore } from '../facts/snapshots/choose.ts';
+import { REPLACED } from '../etcd/model/copies/replaced.ts';
+import type { Snapshot, SnapshotDisks, SnapshotStore } from '../facts/snapshots/choose.ts';
 import { listSnapshotFiles, whyChecksumFails } from '../facts/snapshots/files.ts';
 import type { Io } from '../io/io.ts';
 import { readState, writeState } from './cluster-memory.ts';

@@ -8,6 +8,7 @@ import type { Probe } from '../../core/host.ts';
 import { assumedData } from '../client/assumed.ts';
 import { etcdctlHosts, otherHost } from '../client/client.ts';
 import { nodeOf } from '../client/find-member.ts';
+import { attemptToRead, databaseIn, readDatabaseOn } from '../client/stored-database.ts';
 import { readKnownCluster } from '../client/survey/evidence.ts';
 import type { ComparisonFailure } from '../client/survey/last-write.ts';
 import { type LostData, readLostData } from '../client/survey/lost-data.ts';
@@ -15,12 +16,13 @@ import { readInstallation } from '../client/survey/member-data.ts';
 import { readServing } from '../client/survey/serving.ts';
 import { surveyCluster } from '../client/survey/survey.ts';
 import { type Cluster, displayName, isUnstartedVoter } from '../model/cluster.ts';
+import { haveDiverged } from '../model/database/compare.ts';
 import { losingHosts } from '../model/histories/decide.ts';
 import { clusterIdOf } from '../model/initial-ids.ts';
 import type { MemberChange } from '../model/quorum-impact.ts';
 import type { MemberData } from '../model/survey/host.ts';
 import { describeUndated, isOfRefounding } from '../model/survey/refounding.ts';
-import { mayBeOff } from '../model/value-or-reason.ts';
+import { mayBeOff, valueIfRead } from '../model/value-or-reason.ts';
 import { unreadRefusals, unseenRefusal } from './hosts.ts';
 
 const ADVICE: Advice = {
@@ -161,6 +163,17 @@ async function haveLosingHistory(probe: Probe, { hosts, access }: Pick<Change, '
   return hosts.every(host => losingHosts(histories).includes(host));
 }
 
+/** True if the databases in this directory disagree about a write, so that they cannot be the same file. */
+async function haveOtherWrites(probe: Probe, hosts: readonly [string, string], dataDir: string): Promise<boolean> {
+  const read = await Promise.all(hosts.map(host => readDatabaseOn(otherHost(probe, host), databaseIn(dataDir))));
+  const [one, other] = read.map(valueIfRead);
+  return (
+    one !== undefined &&
+    other !== undefined &&
+    valueIfRead(await attemptToRead(dataDir, () => haveDiverged(one, other))) === true
+  );
+}
+
 async function sharingRefusals(
   host: string,
   { path, access }: ServiceRisk,
@@ -176,6 +189,7 @@ async function sharingRefusals(
   if (!owner || ownersHost === undefined || ownersHost === host) return [];
   // Members that were each restored with `--data-dir` alone have the same ID.
   if (await haveLosingHistory(probe, { hosts: [host], access })) return [];
+  if (await haveOtherWrites(probe, [host, ownersHost], found.dataDir)) return [];
   const reason = `${found.dataDir} on ${host} holds the data of the member ${displayName(owner)} on ${ownersHost}, so both hosts seem to share that directory`;
   const note = `give each member a data directory on its own disk. Only if this directory is just a copy: --allow shared-data`;
   return [{ name: 'shared-data', reason, note }];

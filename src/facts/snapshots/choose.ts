@@ -173,5 +173,3 @@ async function firstWhole(
   }
   return { broken };
 }
-
-export { REPLACED };

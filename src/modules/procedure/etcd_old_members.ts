@@ -3,7 +3,7 @@ import { Failure } from '../../core/failure.ts';
 import { observe } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
 import { etcdctlHosts } from '../../etcd/client/client.ts';
-import { readSplitHosts } from '../../etcd/client/survey/evidence.ts';
+import { readAcceptance, readSplitHosts } from '../../etcd/client/survey/evidence.ts';
 import { chosenCluster, surveyCluster, twoHistoriesFailure } from '../../etcd/client/survey/survey.ts';
 import { losingHosts } from '../../etcd/model/histories/decide.ts';
 import { isServing, ownerOn, runsEtcd, type SurveyedHost } from '../../etcd/model/survey/host.ts';
@@ -26,7 +26,11 @@ export const etcdOldMembers = observe<typeof params, typeof returns>({
   examples: [{ title: 'Before etcd is stopped on node003', yaml: '- etcd_old_members:\n    nodes: [node003]' }],
   async observe(probe, { nodes }) {
     const { access } = probe.cluster;
-    const hosts = [...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...nodes])];
+    // The history that the user has chosen may be stopped, on hosts without the role.
+    const chosen = (await readAcceptance(probe, access))?.keptHosts.filter(host => probe.hostAt(host) === host) ?? [];
+    const hosts = [
+      ...new Set([...etcdctlHosts(probe, access), ...(await readSplitHosts(probe, access)), ...chosen, ...nodes]),
+    ];
     const survey = await surveyCluster(probe, access, { hosts });
     const undecided = twoHistoriesFailure(survey);
     if (undecided) throw undecided;
@@ -34,6 +38,8 @@ export const etcdOldMembers = observe<typeof params, typeof returns>({
     const objectionTo = (host: SurveyedHost): string | undefined => {
       if ('why' in host.installation) return `${host.name} cannot be read: ${host.installation.why}`;
       if (losingHosts(survey.histories).includes(host.name)) return undefined;
+      // Its data may have been moved aside, and are then saved from there.
+      if (!ownerOn(host) && !runsEtcd(host)) return undefined;
       if (ownHosts.length === 0) return 'it is not clear which hosts have the data of the cluster';
       const isMember = ownHosts.includes(host.name) && memberIds.includes(ownerOn(host)?.memberId ?? '');
       if (isMember) return `${host.name} has a member of the cluster`;

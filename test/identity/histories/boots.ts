@@ -132,6 +132,8 @@ export async function survivesEveryBoot(scene: BootScene): Promise<void> {
     if (scene.mishap === 'no mishap') return;
     const names = scene.mishap === 'any mishap' ? shuffled(Object.keys(MISHAPS), random).slice(0, 2) : [scene.mishap];
     for (const name of names) {
+      // Each loss of the record rightly has `status` ask for the choice again.
+      if (name === 'the record is lost' && isRecordLost) continue;
       const happened = await MISHAPS[name](cluster, random);
       if (happened !== undefined) story.push(happened);
       isRecordLost ||= name === 'the record is lost';

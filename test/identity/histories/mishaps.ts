@@ -1,4 +1,5 @@
 // What may happen between two commands of a recovery under BCM. None of it gives up a write.
+import { leadingServer } from '../../../src/memory-cluster/by-hand.ts';
 import type { MemoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { addVoter, removeNode } from '../../support/changes-by-hand.ts';
 import { forgetCluster } from '../../support/memory-cluster/record.ts';
@@ -68,6 +69,9 @@ export const MISHAPS = {
     // BCM gives a new member all nodes with the role as its peers.
     const isOrderly = cluster.nodes.every(({ name }) => hasRole(cluster, name) === serving?.nodes.includes(name));
     if (!isOrderly || others.length > 0) return undefined;
+    // Nor can it join while a member is down, or has etcd's default peer URL.
+    const { members } = leadingServer(cluster).data.log;
+    if (members.length > serving.nodes.length || String(members[0].peerUrls).includes('localhost')) return undefined;
     const isMember = serving.nodes.includes('node005');
     await (isMember ? removeNode : addVoter)(cluster, 'node005');
     return `node005 is ${isMember ? 'removed' : 'added'} by hand`;

@@ -45,8 +45,11 @@ export async function readUnsavedData(
   const emptied = await filterAsync(watched, node => isEmptied(node, probe));
   const unsaved = watched.filter(node => !emptied.includes(node));
   const withoutRole = unsaved.filter(({ role }) => role === null);
+  // The history that the user has chosen may not serve yet.
+  const isChosen = (node: NodeState): boolean =>
+    !suspects.includes(node) && record.keptHosts?.includes(node.name) === true;
   const toSave = withoutRole.filter(
-    node => showsItsDisk(node) && !node.report?.unit.hasProcess && !hasDataOfMember(node, evidence),
+    node => showsItsDisk(node) && !node.report?.unit.hasProcess && !hasDataOfMember(node, evidence) && !isChosen(node),
   );
 
   // The role keeps the data directory, but not the data that were moved out of it.
