@@ -38,7 +38,7 @@ export const risks = {
     summary:
       'A member that may have the only copy of some writes would be wiped, removed, or started into another history, or its node would lose its protection.',
     explanation:
-      'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`. The protection of a node ends, and `imageupdate -w` runs on it, only if it answers, and all data in `DATA_DIR*` are saved or belong to its serving member.',
+      'These writes would be lost for good. `quorate status` shows how to recover them. Under BCM, old data that are moved aside are also at risk if they cannot be saved in `backup_dir`. The protection of a node ends only if it answers, and all data in `DATA_DIR*` are saved or belong to its serving member. Until then, commands may neither run `imageupdate -w` on its old data nor change its install mode.',
     page: 'status.md#which-cluster-is-yours',
   },
   'backup-not-kept': {

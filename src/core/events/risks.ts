@@ -146,7 +146,9 @@ const risks = {
     anyHost,
     selection,
     deletedBy: text('The event that would delete the data, such as `a boot`.'),
-    ifProtected: optionalTrue('The risk counts only for the hosts that the record of the cluster asks to protect.'),
+    ifProtected: optionalTrue(
+      'For a command: the risk counts only for the hosts that the record asks to protect, and then even if their data have a copy.',
+    ),
     isStarted: optionalTrue('The run has just started members there, so their role keeps the data directory itself.'),
     backupDir: optional(text("The directory with the saved copies, if it is not the cluster's own.")),
     snapshot: optional(text('A snapshot that may have the data.')),

@@ -122,11 +122,12 @@ describe('the protection ends without --allow', () => {
     expect(deviceOf(cluster, 'node002')).toMatchObject(AS_BEFORE);
   });
 
-  test('if a snapshot has its data', async () => {
+  test('if a snapshot has its data, which does not permit `imageupdate -w` before that', async () => {
     const cluster = await withReturnedNode();
     const { disk } = cluster.machine('node002');
     const { database } = cluster.machine('node002').data;
     disk.write('/cm/shared/backup/etcd/etcd-node002-20300101000000', { kind: 'snapshot', database });
+    expectRefusal(cluster, await runOn(cluster, onHead("command: cmsh -c 'device; imageupdate -w node002'")));
     await run(cluster, 'protect-data', END);
     expect(deviceOf(cluster, 'node002')).toMatchObject(AS_BEFORE);
   });

@@ -11,11 +11,13 @@ import { valueIfRead } from '../../model/value-or-reason.ts';
 import { describeFailure, otherHost } from '../client.ts';
 import { nodeOf } from '../find-member.ts';
 import { listDatabases } from './databases.ts';
-import { type Candidate, findOnlyCopies, memberFolderOf } from './only-copies.ts';
+import { type Candidate, findOnlyCopies, memberFolderOf, type OtherCopies } from './only-copies.ts';
 import { readServing } from './serving.ts';
 
 /** The hosts whose data a task would have saved, if check mode had not skipped it. */
 export const assumedSaves: Store<Set<string>> = () => new Set();
+
+const NO_COPIES: OtherCopies = { directories: [], snapshot: '', clusterId: '' };
 
 /** Why a host still needs its protection, and what ends that. */
 export interface UnsavedData {
@@ -36,7 +38,7 @@ export async function findUnsavedData(risk: ExposureRisk, probe: Probe): Promise
 
 async function examineHost(
   host: string,
-  { isStarted, backupDir, snapshot = '' }: ExposureRisk,
+  { isStarted, ifProtected, backupDir, snapshot = '' }: ExposureRisk,
   cluster: Cluster | undefined,
   probe: Probe,
 ): Promise<UnsavedData | undefined> {
@@ -52,7 +54,7 @@ async function examineHost(
     const candidates = (await listDatabases(otherHost(probe, host)))
       .filter(({ isInPlace }) => !(isMember && isInPlace))
       .map((file): Candidate => ({ ...file, host, ifDamaged: 'keep' }));
-    const folders = (await findOnlyCopies(probe, candidates, existing)).map(memberFolderOf);
+    const folders = (await findOnlyCopies(probe, candidates, ifProtected ? NO_COPIES : existing)).map(memberFolderOf);
     if (folders.length === 0) return undefined;
     const reason = `${folders.join(', ')} on ${host} may have writes that exist nowhere else`;
     return { host, reason, remedy: howToSave(host, isMember) };

@@ -161,7 +161,12 @@ async function endedProtections(probe: Probe, before: Configuration, after: Conf
     node => keepsDataIn(before, node) && !keepsDataIn(after, node),
   );
   const changes = hosts.length > 0 ? [`ended the protection of ${hosts.join(', ')}`] : [];
-  return { cluster: probe.cluster.name, changes, effects: [], wipes: [exposureAtBoot(hosts)] };
+  return {
+    cluster: probe.cluster.name,
+    changes,
+    effects: [],
+    wipes: [{ ...exposureAtBoot(hosts), ifProtected: true }],
+  };
 }
 
 async function consequencesIn(
