@@ -1,7 +1,8 @@
 import type { RunResult } from '../../../core/event.ts';
 import type { PlanStep, StepState } from '../../../core/events/plan-tracker.ts';
 import { countOf } from '../../../core/units/count-of.ts';
-import { conditionSuffix, distinctTitle } from '../planned-changes.ts';
+import { distinctTitle } from '../plan-table/plan-rows.ts';
+import { conditionSuffix } from '../planned-changes.ts';
 import { cut } from '../text/columns.ts';
 import { hostList } from '../text/host-ranges.ts';
 import type { Frame, Place, Screen } from './screen.ts';
