@@ -5,7 +5,8 @@
 #
 #   quorate run shut-down-member -e node=node003 --note "new DIMM"
 #
-# Nothing is drained: move the node's other work away first. quorate does not shut down the machine on which it runs.
+# Nothing is drained: move the node's other work away first, as docs/maintenance.md shows. The plan names an API server
+# of Kubernetes on the node. quorate does not shut down the machine on which it runs.
 - name: Shut down the node of a member
   hosts: headnode
   expect_hosts: 1
@@ -46,6 +47,9 @@
               assert:
                 that: not outlook.is_this_machine
                 fail_msg: "quorate runs on {{ node }}, so it could not check the cluster afterwards. Run it elsewhere"
+            - name: Look for an API server on {{ node }}
+              api_server_status: { hosts: ["{{ node }}"], readiness: false }
+              register: api
 
     - name: Shut down {{ node }}
       block:
@@ -55,6 +59,9 @@
               etcd_snapshot: { directory: "{{ backup_dir }}", keep: "{{ keep }}", not_from: "{{ node }}" }
             - name: Move leadership away from {{ node }}
               etcd_move_leader: { away_from: "{{ node }}" }
+            - name: Announce that the API server stops
+              debug: { msg: "the API server of Kubernetes on {{ node }} stops too", in_plan: true, at_step: true }
+              when: api.servers | selectattr('running') | list != []
         - name: Shut down {{ node }}
           etcd_node_power: { node: "{{ node }}", state: "off", timeout: "{{ shutdown_timeout }}" }
 

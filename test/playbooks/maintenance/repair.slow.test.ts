@@ -103,6 +103,17 @@ test('under BCM, the shutdown is refused if the next boot would wipe the disk', 
   expect([run.error?.message, changesOf(run)]).toEqual([expect.stringContaining('install mode FULL'), []]);
 });
 
+test.each([
+  ['kubeadm', { platform: 'kubeadm' }, true],
+  ['a control plane of BCM', { bcm: '11', site: ['stacked-control-plane'] }, true],
+  ['a node of BCM with only etcd', { platform: 'bcm' }, false],
+  ['systemd', { platform: 'systemd' }, false],
+] as const)('the question names an API server only if the node has one: %s', async (_, site, isNamed) => {
+  const { events } = await runOn(await memoryCluster({ voters: 3, ...site }), 'shut-down-member', { node: 'node003' });
+  const { notes = [] } = events.find(({ type }) => type === 'planned-changes');
+  expect(notes.some(({ text }) => text.includes('API server of Kubernetes on node003'))).toBe(isNamed);
+});
+
 test('a node counts as shut down if its port of ssh stays closed', async () => {
   const cluster = await memoryCluster({ voters: 3, platform: 'systemd' });
   const machine = cluster.machine(NODE);
