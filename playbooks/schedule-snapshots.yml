@@ -37,7 +37,8 @@
     keep:
       description: >-
         How many of the newest scheduled snapshots to keep; the run asks before a lower number deletes any. Here 0
-        leaves the number as it is, and a new schedule then keeps 28
+        leaves the number as it is, and a new schedule then takes the `keep` of the site's defaults, or 28 if they
+        have none or 0
       type: integer
       minimum: 0
       default: 0

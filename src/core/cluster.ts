@@ -52,6 +52,8 @@ export interface EtcdCluster {
   readonly access: ClusterAccess;
   /** The default backup directories for sites without BCM's shared storage. */
   readonly directories?: Readonly<Record<'backup_dir' | 'copies_dir', string>>;
+  /** The site's default of the input `keep`. */
+  readonly keep?: number | undefined;
   /** True if commands target this cluster when the user does not name one. */
   readonly isDefault: boolean;
   /** Set if no platform has confirmed the name. */

@@ -92,7 +92,7 @@ export interface InventoryOutputs {
   readonly outputs: ReadonlyMap<string, string>;
 }
 
-/** The defaults that a BCM site has for the common inputs. */
+/** The defaults that a site has for the common inputs. */
 export interface SiteDefaults {
   readonly file: string;
   readonly values: Readonly<Record<string, Json>>;

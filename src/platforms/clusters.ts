@@ -10,7 +10,7 @@ import {
   PLATFORM_NAMES,
 } from '../core/cluster.ts';
 import type { Probe } from '../core/host.ts';
-import type { Inventory } from '../core/inventory.ts';
+import type { Inventory, SiteDefaults } from '../core/inventory.ts';
 import { BCM_DIRECTORIES, bcmCluster, USUAL_NAME } from './bcm/cluster.ts';
 
 type ClusterInventory = Pick<Inventory, 'siteDefaults' | 'groups' | 'clusters'>;
@@ -39,13 +39,30 @@ export function clustersOf(site: ClusterInventory, { name, hosts = [] }: Wanted 
   const known = site.clusters ?? clustersInGroups(site);
   const own = name ? namedCluster(name, known, site) : unnamedCluster(hosts, known, site);
   const others = known.filter(other => other.name !== own.name && other.group !== own.group);
-  return [withSiteDirectories(own, site), ...others];
+  return [withSiteDefaults(own, site), ...others];
 }
 
-function withSiteDirectories(cluster: EtcdCluster, { siteDefaults }: ClusterInventory): EtcdCluster {
+function withSiteDefaults(cluster: EtcdCluster, { siteDefaults }: ClusterInventory): EtcdCluster {
   if (!siteDefaults) return cluster;
-  const { backup_dir, copies_dir } = { ...BCM_DIRECTORIES, ...siteDefaults.values };
-  return { ...cluster, directories: { backup_dir, copies_dir } };
+  const { backup_dir, copies_dir } = { ...BCM_DIRECTORIES, ...cluster.directories, ...siteDefaults.values };
+  const { keep } = siteDefaults.values;
+  return { ...cluster, directories: { backup_dir, copies_dir }, keep: typeof keep === 'number' ? keep : undefined };
+}
+
+/** Returns the site's defaults without the directories if the inventory names its own, which is more specific. */
+export function defaultsFor(inventory: Inventory, defaults: SiteDefaults): SiteDefaults {
+  const hasOwnDirectories = inventory.clusters?.[0]?.directories && backupDirectoryIn(inventory) !== undefined;
+  if (!hasOwnDirectories) return defaults;
+  const { backup_dir: _backups, copies_dir: _copies, ...values } = defaults.values;
+  return { ...defaults, values };
+}
+
+const variableIn = ({ hosts }: Inventory, name: string): string | undefined =>
+  hosts.values().find(({ etcdVars }) => etcdVars?.[name])?.etcdVars?.[name];
+
+function backupDirectoryIn(inventory: Inventory): string | undefined {
+  const folder = variableIn(inventory, 'quorate_folder');
+  return variableIn(inventory, 'etcd_backup_dir') ?? (folder && posix.join(folder, '../backups'));
 }
 
 function namedCluster(name: string, known: readonly EtcdCluster[], site: ClusterInventory): EtcdCluster {
@@ -85,7 +102,7 @@ export function clustersWithoutBcm(
   isControlPlane = false,
 ): readonly EtcdCluster[] | undefined {
   const { hosts, groups } = inventory;
-  const variable = (name: string) => hosts.values().find(({ etcdVars }) => etcdVars?.[name])?.etcdVars?.[name];
+  const variable = (name: string) => variableIn(inventory, name);
   const hasHeadNode = isOnHeadNode || groups.has('headnode') || hosts.has('headnode');
   const withoutBcm = isControlPlane ? 'kubeadm' : 'systemd';
   const usual = hasHeadNode ? 'bcm' : withoutBcm;
@@ -93,8 +110,7 @@ export function clustersWithoutBcm(
   const platform = PLATFORM_NAMES.find(name => name === named);
   const listed = clustersInGroups(inventory).filter(({ group }) => groups.get(group)?.length);
   if (platform === undefined || platform === 'bcm' || listed.length === 0) return undefined;
-  const folder = variable('quorate_folder');
-  const backups = variable('etcd_backup_dir') ?? (folder ? posix.join(folder, '../backups') : BACKUP_DIRECTORY);
+  const backups = backupDirectoryIn(inventory) ?? BACKUP_DIRECTORY;
   return listed.map(({ name, group, isDefault }) => ({
     name: group === ETCD_GROUP ? ETCD_GROUP : name,
     platform,

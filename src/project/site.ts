@@ -20,7 +20,7 @@ import { platformOf } from '../platforms/registry.ts';
 import { Connections } from '../runner/interpreter/hosts/connections.ts';
 import { probeOf } from '../runner/interpreter/hosts/host.ts';
 import { withLoginDefaults } from './conventions.ts';
-import { loadInventory, type Roles } from './inventory/hosts.ts';
+import { loadInventory, loadInventoryToLook, type Roles } from './inventory/hosts.ts';
 import { hostsOfApiServer, inventoryOfLastKnown } from './inventory/last-known.ts';
 import { connector } from './run/connector.ts';
 
@@ -32,6 +32,8 @@ export interface StatusSite {
   readonly roles?: Roles | undefined;
   /** The reason why BCM could not list the hosts. If it is set, the inventory holds the last known hosts. */
   readonly platformProblem?: string;
+  /** Set if the site's defaults have a fault, which stops every run. */
+  readonly defaultsProblem?: string | undefined;
 }
 
 export interface SiteOptions extends LoginOptions {
@@ -48,7 +50,7 @@ export async function loadSite(
   wanted: SiteOptions,
   stop: AbortSignal,
 ): Promise<{ site?: StatusSite; diagnostics: readonly Diagnostic[] }> {
-  const { value: hosts, diagnostics, roles } = await loadInventory(io, wanted.inventory);
+  const { value: hosts, diagnostics, roles, defaultsProblem } = await loadInventoryToLook(io, wanted.inventory);
   const caller = callerOf(wanted);
   const refusal = diagnostics.find(({ code }) => code === 'bcm-refused');
   const lastKnown = refusal && (await lastKnownSite(io, wanted, stop));
@@ -61,7 +63,7 @@ export async function loadSite(
   const memory = readOnly(() =>
     readMemory(io, { cluster: clusters[0], inventory: wanted.inventory, hosts: inventory.hosts }),
   );
-  return { site: { inventory, clusters, caller, memory, roles }, diagnostics };
+  return { site: { inventory, clusters, caller, memory, roles, defaultsProblem }, diagnostics };
 }
 
 /** Discards the records of an earlier cluster after a new one has been created in its place. */

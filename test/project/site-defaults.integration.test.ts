@@ -1,4 +1,4 @@
-// The file with a BCM site's defaults for the common inputs. A program named cmsh makes this machine a head node.
+// The file with a site's defaults for the common inputs. A program named cmsh makes this machine a head node.
 import { chmod } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -48,12 +48,27 @@ test('a resume has the same values', async () => {
   expect((await quorate('resume', '--yes')).said).toContain('keep 14');
 });
 
-test.each([
-  ['an empty file', '# keep: 3\n', true],
-  ['a machine that is no head node', 'keep: 3\n', false],
-])('nothing changes with %s', async (_, defaults, isHeadNode) => {
-  const { run } = await headNodeWith(defaults, { isHeadNode });
+test('an empty file changes nothing', async () => {
+  const { run } = await headNodeWith('# keep: 3\n');
   expect((await run()).stdout).toContain('in /cm/shared/backup/etcd keep 0');
+});
+
+test.each([
+  ['keep: 3\nbackup_dir: /srv/etcd', '', '/srv/etcd'],
+  ['keep: 3', '', '/var/backups/etcd'],
+  ['keep: 3\nbackup_dir: /srv/etcd', 'etcd_backup_dir=/srv/own', '/srv/own'],
+])('without BCM, %j and the variables "%s" give %s', async (defaults, variables, directory) => {
+  const { run, quorate, write } = await headNodeWith(defaults, { isHeadNode: false });
+  await write('hosts.ini', `[etcd]\nred ansible_connection=local etcd_platform=systemd ${variables}\n`);
+  expect((await run()).stdout).toContain(`in ${directory} keep 3`);
+  expect((await quorate('snapshots', '-i', 'hosts.ini')).said).toContain(directory);
+});
+
+test.each(['keep_days: 30', 'keep: many'])('a command that only looks warns of `%s`, and uses the rest', async line => {
+  const { quorate } = await headNodeWith(`backup_dir: /srv/etcd\n${line}\n`);
+  const { said, stderr } = await quorate('snapshots', '-i', 'hosts.ini');
+  expect(stderr).toMatch(/^warning.*`keep/);
+  expect(said).toContain('no snapshot in /srv/etcd');
 });
 
 test.each([
@@ -73,4 +88,12 @@ test('a file that others can write is refused', async () => {
   const { run, folder } = await headNodeWith('keep: 1\n');
   await chmod(join(folder, 'defaults.yml'), 0o666);
   expect(await run()).toMatchObject({ exitCode: 3, said: expect.stringContaining('everybody may write') });
+});
+
+test('a command that only looks goes on without a file that others can write', async () => {
+  const { quorate, folder } = await headNodeWith('backup_dir: /srv/etcd\n');
+  await chmod(join(folder, 'defaults.yml'), 0o666);
+  const { said, stderr } = await quorate('snapshots', '-i', 'hosts.ini');
+  expect(stderr).toMatch(/^warning.*everybody may write/);
+  expect(said).toContain('no snapshot in /cm/shared');
 });

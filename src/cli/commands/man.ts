@@ -5,10 +5,7 @@ import { documentedCommands, environmentVariables, exitCodes, parametersOf } fro
 
 const FILES = [
   ['~/.local/state/quorate', 'The journals of past runs; QUORATE_STATE_DIR names another folder.'],
-  [
-    '/etc/quorate/defaults.yml',
-    "On a head node, the site's defaults for the common inputs, such as backup_dir and keep.",
-  ],
+  ['/etc/quorate/defaults.yml', "The site's defaults for the common inputs, such as backup_dir and keep."],
   ['quorate.yml', 'The configuration of lint and of playbooks in this folder and those below it.'],
 ] as const;
 

@@ -138,12 +138,16 @@ async function reportStatus(caller: Io, options: StatusOptions, over?: AbortSign
         },
       };
       const hosts = [...site.inventory.hosts.keys()];
-      if (!options.watch) return await recordAndShow(io, options, await lookFromHere(io, site, early), hosts, begun);
+      const { defaultsProblem } = site;
+      if (!options.watch) {
+        const looked = await lookFromHere(io, site, early);
+        return await recordAndShow(io, options, { ...looked, defaultsProblem }, hosts, begun);
+      }
       for (;;) {
         const looked = await lookFromHere(await withStateIfReadable(loggedIn, storage), { ...site, roles: undefined });
         storage.close();
         if (io.out.isTTY && format !== 'json') io.out.write(CLEAR);
-        show(io, options, looked);
+        show(io, options, { ...looked, defaultsProblem });
         await io.clock.sleep(REDRAW_MS, stop);
       }
     });
@@ -246,14 +250,15 @@ async function onPassiveHead(
 const paintOf = (io: Io): Paint => painter(wantsColour(io.out, io.env));
 const columnsOf = ({ out }: Io): number | undefined => (out.isTTY ? out.columns : undefined);
 
-type Shown = Pick<StatusCheck, 'recording' | 'report' | 'failure'>;
+type Shown = Pick<StatusCheck, 'recording' | 'report' | 'failure'> & Pick<StatusSite, 'defaultsProblem'>;
 
 /** Prints the report and returns the exit code. `begun` holds any first lines that were already printed. */
-function show(io: Io, options: StatusOptions, { recording, report, failure }: Shown, begun = ''): number {
+function show(io: Io, options: StatusOptions, shown: Shown, begun = ''): number {
+  const { recording, report, failure, defaultsProblem } = shown;
   const { format = 'text', watch, details } = options;
   switch (format) {
     case 'nagios':
-      return print(io, nagiosReport(withVisibleText(report)));
+      return print(io, nagiosReport(withVisibleText(report), withVisibleText(defaultsProblem)));
     case 'prometheus':
       io.out.write(prometheusText(report, recording.atMs));
       return exit.done;

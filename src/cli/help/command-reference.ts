@@ -20,8 +20,7 @@ export const exitCodes = Object.entries(EXIT_MEANINGS);
 export const environmentVariables = Object.entries({
   QUORATE_STATE_DIR:
     'the state directory, for journals and locks (default: `quorate` in XDG_STATE_HOME; for root with two head nodes, /cm/shared/quorate/state)',
-  QUORATE_DEFAULTS:
-    "on a head node, the file with the site's defaults for the common inputs (default: /etc/quorate/defaults.yml)",
+  QUORATE_DEFAULTS: "the file with the site's defaults for the common inputs (default: /etc/quorate/defaults.yml)",
   QUORATE_IDENTITY: '`off` keeps runs from writing the key `quorate/identity`',
   QUORATE_NOHUP: 'set by the launcher under `nohup`, so that a run goes on after a hang-up; do not set it yourself',
   QUORATE_ANSIBLE_PYTHON: 'the Python that has ansible-core (default: that of the command `ansible`, then python3)',

@@ -93,12 +93,14 @@ export function nagiosResult(state: keyof typeof NAGIOS_CODES, text: string, per
   return { line, code: NAGIOS_CODES[state] };
 }
 
-export function nagiosReport({ impact, causes, advice, quorumStatus, faultTolerance }: StatusReport): NagiosResult {
+/** `warning` is about quorate's own set-up, and is reported if the cluster has no finding. */
+export function nagiosReport(report: StatusReport, warning?: string): NagiosResult {
+  const { impact, causes, advice, quorumStatus, faultTolerance } = report;
   const performance =
     quorumStatus && `voters=${quorumStatus.voters} healthy=${quorumStatus.healthy} fault_tolerance=${faultTolerance}`;
   const error = causes.find(({ severity }) => severity === 'error');
   const worst = error ?? causes[0];
-  if (!worst) return nagiosResult('OK', advice.reason, performance);
+  if (!worst) return nagiosResult(warning ? 'WARNING' : 'OK', warning ?? advice.reason, performance);
   const text = `${impact.text}; ${worst.text}${causes.length > 1 ? ` (and ${causes.length - 1} more)` : ''}`;
   if (impact.service === 'unknown') return nagiosResult('UNKNOWN', text, performance);
   return nagiosResult(error || impact.service === 'down' ? 'CRITICAL' : 'WARNING', text, performance);

@@ -9,7 +9,7 @@ import { mergeVars } from '../../language/inventory/merge-vars.ts';
 import { varsBeside } from '../../language/inventory/vars-beside.ts';
 import { Findings } from '../../language/syntax/findings.ts';
 import type { EffectiveRole } from '../../platforms/bcm/devices.ts';
-import { clustersOf, clustersWithoutBcm, withStackedEtcd } from '../../platforms/clusters.ts';
+import { clustersWithoutBcm, defaultsFor, withStackedEtcd } from '../../platforms/clusters.ts';
 import { ansibleConfig } from '../ansible/config.ts';
 import { machineOf } from '../machine.ts';
 import { untrustedNeighbours } from '../untrusted-neighbours.ts';
@@ -37,19 +37,37 @@ export type Roles = ReadonlyMap<string, readonly EffectiveRole[]>;
  * those variables and in the site's defaults.
  */
 export async function loadInventory(io: Io, file: string | undefined, playbook?: string): Promise<LoadedInventory> {
-  const varsFiles = new Map<string, string>();
-  const loaded = await readHosts(io, file, playbook, varsFiles);
-  if (!loaded.value) return loaded;
-  const isOnHeadNode = findCmsh(io) !== undefined && (await hasHeadNode(loaded.value));
-  const { value: siteDefaults, diagnostics = [] } = isOnHeadNode ? readSiteDefaults(io, varsFiles) : {};
-  const all = [...loaded.diagnostics, ...diagnostics];
-  if (hasErrors(diagnostics)) return { diagnostics: all };
-  return { ...loaded, value: { ...loaded.value, varsFiles, siteDefaults }, diagnostics: all };
+  const { loaded, ofDefaults } = await readWithDefaults(io, file, playbook);
+  const diagnostics = [...loaded.diagnostics, ...ofDefaults];
+  return hasErrors(ofDefaults) ? { diagnostics } : { ...loaded, diagnostics };
 }
 
-async function hasHeadNode(inventory: Inventory): Promise<boolean> {
-  const { platformOf } = await import('../../platforms/registry.ts');
-  return platformOf(clustersOf(inventory)[0]).traits.has_head_node;
+/**
+ * Reads the inventory for a command that only looks at the cluster. A fault in the site's defaults is only a warning
+ * there, and their valid lines apply. `defaultsProblem` describes the first fault.
+ */
+export async function loadInventoryToLook(
+  io: Io,
+  file: string | undefined,
+): Promise<LoadedInventory & { readonly defaultsProblem: string | undefined }> {
+  const { loaded, ofDefaults } = await readWithDefaults(io, file, undefined);
+  const warnings = ofDefaults.map(one => ({ ...one, severity: 'warning' as const }));
+  const fault = ofDefaults.find(({ severity }) => severity === 'error');
+  const defaultsProblem = fault && `no playbook can run until the site's defaults are corrected: ${fault.message}`;
+  return { ...loaded, diagnostics: [...loaded.diagnostics, ...warnings], defaultsProblem };
+}
+
+async function readWithDefaults(
+  io: Io,
+  file: string | undefined,
+  playbook: string | undefined,
+): Promise<{ loaded: LoadedInventory; ofDefaults: readonly Diagnostic[] }> {
+  const varsFiles = new Map<string, string>();
+  const loaded = await readHosts(io, file, playbook, varsFiles);
+  if (!loaded.value) return { loaded, ofDefaults: [] };
+  const { value: written, diagnostics: ofDefaults } = readSiteDefaults(io, varsFiles);
+  const siteDefaults = written && defaultsFor(loaded.value, written);
+  return { loaded: { ...loaded, value: { ...loaded.value, varsFiles, siteDefaults } }, ofDefaults };
 }
 
 /** Adds the text of each file of variables to `varsFiles`. */

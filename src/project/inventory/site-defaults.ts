@@ -1,4 +1,4 @@
-// Reads the file in which a BCM site gives the common inputs its own defaults.
+// Reads the file in which a site gives the common inputs its own defaults.
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { SITE_INPUTS } from '../../core/commands/next-command.ts';
@@ -19,10 +19,13 @@ import { parseYaml } from '../../language/syntax/yaml.ts';
 
 const USUAL_FILE = '/etc/quorate/defaults.yml';
 
-/** These describe one cluster, and `status` reads them from BCM. */
+/** These describe one cluster, and `status` reads them from its platform. */
 const OF_ONE_CLUSTER = [CLUSTER_PARAM, ...Object.keys(SITE_INPUTS)];
 
-/** Has no value if there is no such file. Adds its text to `texts`, so that a resume notices an edit. */
+/**
+ * Has no value if there is no such file, or if it cannot be used. If only some lines have errors, the value has the
+ * others. Adds the file's text to `texts`, so that a resume notices an edit.
+ */
 export function readSiteDefaults(io: Io, texts: Map<string, string>): Outcome<SiteDefaults> {
   const file = resolve(io.cwd, io.env.QUORATE_DEFAULTS || USUAL_FILE);
   if (!io.env.QUORATE_DEFAULTS && !existsSync(file)) return { diagnostics: [] };
@@ -53,6 +56,7 @@ function readSchemas(io: Io): ReadonlyMap<string, Schema> {
 
 function parseSiteDefaults(source: Source, schemas: ReadonlyMap<string, Schema>): Outcome<SiteDefaults> {
   const { value: root, diagnostics: ofSyntax } = parseYaml(source);
+  if (hasErrors(ofSyntax)) return { diagnostics: ofSyntax };
   const diagnostics = [...ofSyntax];
   if (root && root.kind !== 'map' && !isEmpty(root)) {
     const message = 'the defaults must be a map from inputs to values';
@@ -74,7 +78,7 @@ function parseSiteDefaults(source: Source, schemas: ReadonlyMap<string, Schema>)
     else
       diagnostics.push({ code: 'invalid-input', severity: 'error', message: `\`${key}\` ${fault}`, span: node.span });
   }
-  return hasErrors(diagnostics) ? { diagnostics } : { value: { file: source.name, values }, diagnostics };
+  return { value: { file: source.name, values }, diagnostics };
 }
 
 function aboutUnknown({ key, keySpan: span }: Entry, known: readonly string[]): Diagnostic {

@@ -140,6 +140,12 @@ describe('the monitoring formats of status', () => {
     });
   });
 
+  test("nagios warns of a fault in the site's defaults, unless the cluster has a finding", () => {
+    const warning = 'there is no common input `kep`';
+    expect(nagiosReport(statusAfter(all()), warning)).toEqual({ code: 1, line: expect.stringContaining(warning) });
+    expect(nagiosReport(statusAfter(alarm('NOSPACE')), warning).code).toBe(2);
+  });
+
   test('prometheus gets the metrics that the manual and its rules name', async () => {
     const text = prometheusText(statusAfter(alarm('NOSPACE')), NOW_MS);
     expect(text).toContain('quorate_service{etcd_cluster="kube-default",state="read-only"} 1\n');

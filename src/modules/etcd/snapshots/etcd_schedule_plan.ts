@@ -55,7 +55,7 @@ export const etcdSchedulePlan = observe<typeof params, typeof returns>({
   summary: 'Completes the inputs of `schedule-snapshots` with those of the present schedule, and works out its space.',
   description: [
     'An input that is not given keeps the value that it has on the hosts, even if the timer is stopped. If the hosts disagree, the one that',
-    `keeps the most snapshots counts. A new schedule runs every ${DEFAULT_HOURS} hours and keeps ${DEFAULT_KEEP} snapshots.`,
+    `keeps the most snapshots counts. A new schedule runs every ${DEFAULT_HOURS} hours, and keeps as many as the site's defaults say, or ${DEFAULT_KEEP}.`,
   ].join('\n'),
   params,
   returns,
@@ -72,7 +72,7 @@ export const etcdSchedulePlan = observe<typeof params, typeof returns>({
     const options = completeOptions(given.options, old);
     const wanted = {
       every: given.every || String(present?.everyHours ?? DEFAULT_HOURS),
-      keep: given.keep || (present?.keep ?? DEFAULT_KEEP),
+      keep: given.keep || present?.keep || probe.cluster.keep || DEFAULT_KEEP,
       backup_dir: given.backup_dir || (present?.directory ?? directoriesOf(probe.cluster).backup_dir),
       options: { ...options, api_hosts: await apiHostsFor(probe, options) },
     };
