@@ -144,10 +144,11 @@ export class RunProgress {
     if (!this.plan.covers(where)) this.#unplannedCount += this.changed.size - before;
   }
 
-  #end({ where, status, error, halfWay }: StampedEvent & { type: 'ended' }): void {
+  #end({ where, status, error, halfWay, notMade }: StampedEvent & { type: 'ended' }): void {
     if (error === undefined || !inconclusive.has(error.code)) this.interrupted.delete(where);
-    if (status === 'changed' && !this.check) this.now &&= 'unknown';
-    if (status === 'changed') this.#addChange(where);
+    const counts = status === 'changed' && (this.check || !notMade);
+    if (counts && !this.check) this.now &&= 'unknown';
+    if (counts) this.#addChange(where);
     if (status === 'unknown') this.unknown.add(where, where);
     if ((status === 'failed' || status === 'unreachable') && error) this.failures.add(where, { where, error });
     if (halfWay) this.partialChanges.push(where);
