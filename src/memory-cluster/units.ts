@@ -110,7 +110,11 @@ export function readUnit(disk: Disk, folders: readonly string[], name: string, h
  * override `Environment=`.
  */
 export function launchOf(unit: Unit, disk: Disk): Launch {
-  const lines = [...unit.environment, ...unit.environmentFiles.flatMap(file => disk.text(file)?.split('\n') ?? [])];
+  const script = startScriptOf(unit, disk) ?? '';
+  const sourced = script.matchAll(/^\. (\S+)$/gm).map(([, file = '']) => file);
+  const [, executed] = /^exec (.+)$/m.exec(script) ?? [];
+  const files = [...unit.environmentFiles, ...sourced];
+  const lines = [...unit.environment, ...files.flatMap(file => disk.text(file)?.split('\n') ?? [])];
   const environment = new Map<string, string>();
   for (const line of lines) {
     const [, name, , value = ''] = /^(\w+)\s*=\s*(["']?)(.*)\2$/.exec(line.trim()) ?? [];
@@ -120,5 +124,11 @@ export function launchOf(unit: Unit, disk: Disk): Launch {
     if (/^\$\w+$/.test(word)) return wordsOf(environment.get(word.slice(1)) ?? '');
     return [word.replace(/\$\{(\w+)\}/g, (_, name) => environment.get(name) ?? '')];
   };
-  return { argv: unit.command.flatMap(expand), environment };
+  return { argv: (executed === undefined ? unit.command : wordsOf(executed)).flatMap(expand), environment };
+}
+
+/** Returns the text of the unit's program, if that is a script. The model knows its lines `. FILE` and `exec COMMAND`. */
+export function startScriptOf({ command: [program = ''] }: Unit, disk: Disk): string | undefined {
+  const text = disk.text(program);
+  return text?.startsWith('#!') ? text : undefined;
 }

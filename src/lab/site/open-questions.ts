@@ -64,6 +64,12 @@ const table = [
     answers: { 'etcd-user': 'no: it runs as the user etcd, who is given the directory only when a node is set up' },
   },
   {
+    question: 'How does the unit pass `cm-etcd.conf` to etcd?',
+    releases: SINCE_10,
+    usual: 'as an environment file',
+    answers: { 'start-script': 'it runs a script that reads the file, so only a running etcd shows its settings' },
+  },
+  {
     question: 'How does a FULL install end?',
     releases: ALL,
     usual: 'the node comes up',

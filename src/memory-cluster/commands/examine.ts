@@ -5,7 +5,7 @@ import { LATER_FACTS } from '../../facts/host/host-facts.ts';
 import { publicKeyOf } from '../certificates.ts';
 import type { Machine } from '../machine.ts';
 import { dataPaths, flagsOf } from '../settings.ts';
-import { launchOf, readUnit } from '../units.ts';
+import { launchOf, readUnit, startScriptOf } from '../units.ts';
 import { bytesOf, firstRecordsOf } from './bytes.ts';
 import { lines, type Program, section } from './program.ts';
 import { showUnit } from './systemd.ts';
@@ -38,6 +38,7 @@ export const readSettings: Program = ([name = ''], { machine }) => {
   return [
     textSection('loaded ', showUnit(machine, unit, properties)),
     textSection('hostname', machine.hostname),
+    written && startScriptOf(written, disk) ? textSection('script', written.command[0]) : '',
     ...machine.unitFolders.map(folder => file('unit', `${folder}/${unit}`)),
     ...(written?.dropIns ?? []).map(path => file('drop-in', path)),
     processSections(machine),

@@ -41,6 +41,7 @@ const SAMPLE: readonly Cell[] = [
   { answer: 'installer-fails', bcm: '9', command: 'replace-online-member' },
   { answer: 'removal-restarts-late', bcm: '10', command: 'cancel-add' },
   { answer: 'move-restarts-none', bcm: '11', command: 'migrate-member' },
+  { answer: 'start-script', bcm: '11', command: 'migrate-member' },
   { answer: 'nodes-without-roles', bcm: '11', command: 'status' },
 ];
 

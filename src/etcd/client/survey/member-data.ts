@@ -13,8 +13,23 @@ import { attempt } from '../reads.ts';
 /** If the clock of a host is further off than this, the times of its files cannot be compared with others. */
 export const CLOCK_LIMIT_MS = 5000;
 
-/** Returns the settings for etcd's next start or, if there is no unit, the settings of the running process. */
-export const startSettings = ({ nextStart, running }: HostSettings): EtcdSettings | undefined => nextStart ?? running;
+/** True if the unit runs a script, and does not itself say where the data are. */
+export const hidesSettings = ({ startScript, nextStart }: HostSettings): boolean =>
+  startScript !== undefined && nextStart?.values.has('data-dir') === false;
+
+/** Returns the settings for etcd's next start. If no unit shows them, those of the running process stand in. */
+export function startSettings(host: HostSettings): EtcdSettings | undefined {
+  const { nextStart, running } = host;
+  return hidesSettings(host) ? (running ?? nextStart) : (nextStart ?? running);
+}
+
+/** If neither the unit nor a process shows the directories, a platform that writes the settings knows them. */
+async function findDataPaths(probe: Probe, host: HostSettings): Promise<DataPaths> {
+  const asksPlatform = hidesSettings(host) && !host.running && probe.platform.provisioner !== undefined;
+  return asksPlatform
+    ? ((await probe.dataPathsOn?.(probe.name)) ?? dataPathsIn(undefined))
+    : dataPathsIn(startSettings(host));
+}
 
 /**
  * Returns the configured data directories, or the default ones, which may hold data even on a host without settings.
@@ -39,7 +54,7 @@ export function readInstallationWith(
 ): Promise<ValueOrReason<Installation>> {
   return attempt(async () => {
     if (settings.unreadable.length > 0) return { why: `the user may not read ${settings.unreadable.join(', ')}` };
-    const { dataDir, walDir } = paths ?? dataPathsIn(startSettings(settings));
+    const { dataDir, walDir } = paths ?? (await findDataPaths(probe, settings));
     const askedMs = probe.clock.now();
     const fields = parseFields(await probe.platform.readMemberData(probe, { dataDir, walDir }));
     if (!fields.has('end')) return { why: `${dataDir} could not be examined` };
@@ -64,7 +79,7 @@ export function readInstallationWith(
 
 /** False if the member's log shows that it was never part of a quorum, as right after a restore. */
 export async function hasServed(probe: Probe, { settings }: Installation): Promise<boolean> {
-  const fields = parseFields(await probe.platform.readMemberData(probe, dataPathsIn(startSettings(settings))));
+  const fields = parseFields(await probe.platform.readMemberData(probe, await findDataPaths(probe, settings)));
   return !isUnusedLog(fields.get('first-records') ?? '');
 }
 

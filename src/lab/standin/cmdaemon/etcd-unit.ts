@@ -12,6 +12,8 @@ export const CERTIFICATE_DIR = '/cm/local/apps/etcd/var/etc';
 export const UNIT_PATH = '/etc/systemd/system/etcd.service';
 /** The path of etcd's settings file. BCM's manual does not give its format, so the lab uses an environment file. */
 const SETTINGS_FILE = `${CURRENT_ETCD}/etc/cm-etcd.conf`;
+const PROGRAM = `${CURRENT_ETCD}/bin/etcd`;
+const START_SCRIPT = `${CURRENT_ETCD}/etc/start-etcd`;
 /** If the settings are in a separate file, CMDaemon keeps an equivalent unit with flags here, for comparisons. */
 export const UNIT_RECORD = '/var/lib/cmd/etcd.service';
 const SERVER_FILES = { certificate: `${CERTIFICATE_DIR}/server.pem`, key: `${CERTIFICATE_DIR}/server.key` };
@@ -161,11 +163,12 @@ function unitFiles({ site, bcmVersion }: State, cluster: string, flags: readonly
     const [name = '', ...value] = flag.replace(/^-+/, '').split('=');
     return `ETCD_${name.toUpperCase().replaceAll('-', '_')}=${JSON.stringify(value.length > 0 ? value.join('=') : 'true')}\n`;
   });
-  return [
-    file(SETTINGS_FILE, variables.join('')),
-    file(UNIT_PATH, formatUnit(site, cluster, [], `EnvironmentFile=${SETTINGS_FILE}\n`)),
-    file(UNIT_RECORD, formatUnit(site, cluster, flags)),
-  ];
+  const settings = [file(SETTINGS_FILE, variables.join('')), file(UNIT_RECORD, formatUnit(site, cluster, flags))];
+  if (!site.includes('start-script'))
+    return [...settings, file(UNIT_PATH, formatUnit(site, cluster, [], `EnvironmentFile=${SETTINGS_FILE}\n`))];
+  const script = `#!/bin/sh\nset -a\n. ${SETTINGS_FILE}\nexec ${PROGRAM}\n`;
+  const unit = formatUnit(site, cluster, []).replace(PROGRAM, START_SCRIPT);
+  return [...settings, { ...file(START_SCRIPT, script), mode: 0o755 }, file(UNIT_PATH, unit)];
 }
 
 /**
@@ -182,7 +185,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=notify
-${account}${environment}ExecStart=${[`${CURRENT_ETCD}/bin/etcd`, ...flags.map(quoteForSystemd)].join(' \\\n  ')}
+${account}${environment}ExecStart=${[PROGRAM, ...flags.map(quoteForSystemd)].join(' \\\n  ')}
 Restart=no
 TimeoutStartSec=infinity
 LimitNOFILE=65536

@@ -9,6 +9,7 @@ import { otherHost } from '../../../etcd/client/client.ts';
 import { readSettings } from '../../../etcd/client/read-settings.ts';
 import { checkSameSnapshot } from '../../../etcd/client/snapshot/check.ts';
 import { BUMP_VERSIONS, findLastingRestoreTool, type RestoreTool } from '../../../etcd/client/snapshot/restore-tool.ts';
+import { hidesSettings } from '../../../etcd/client/survey/member-data.ts';
 import { initialIds, initialMember } from '../../../etcd/model/initial-ids.ts';
 import { separateWalDir } from '../../../etcd/model/settings.ts';
 import { EMPTY_REVISION } from '../../../etcd/model/survey/clusters.ts';
@@ -245,7 +246,9 @@ async function checkApiServers(probe: Probe, given: Params): Promise<void> {
  */
 async function checkNode(node: Probe, { snapshot, site, environment_module }: Params): Promise<RestoreTool> {
   const dataDir = plainPath(dataDirOf(site, node.name));
-  const { unit, nextStart } = await readSettings(node);
+  const settings = await readSettings(node);
+  const { unit } = settings;
+  const nextStart = hidesSettings(settings) ? settings.running : settings.nextStart;
   // BCM rewrites the unit of a node that gains the role, even a masked unit, but leaves its drop-ins alone.
   const file = nextStart?.values.get('data-dir')?.file ?? '';
   const counts = file.includes('.service.d/') || (unit.load === 'loaded' && site.nodes.includes(node.name));
