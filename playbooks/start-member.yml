@@ -10,7 +10,8 @@
 #   quorate run start-member -e node=node002
 #
 # A node that shut-down-member has switched off is switched on first. Without BCM, or if BCM cannot control its power,
-# the run waits for you to do that.
+# the run waits for you to do that. It also waits for a node that is still in BCM's installer, and stops if that asks
+# to confirm a FULL install.
 #
 # If a node had to stay outside its overlay, do not reboot it until you have followed `quorate status` to the end.
 - name: Start members of an etcd cluster
@@ -35,7 +36,7 @@
           register: plan
 
     - include_tasks: steps/switch-on.yml
-      loop: "{{ node | intersect(plan.shut_down) | difference(outside) }}"
+      loop: "{{ node | intersect(plan.shut_down + plan.booting) | difference(outside) }}"
 
     - include_tasks: steps/join-voter.yml
       loop: "{{ plan.to_join }}"

@@ -415,7 +415,6 @@ describe('platforms', () => {
         : [
             'check-member.yml',
             'check-options.yml',
-            'finish-boot.yml',
             'finish-options.yml',
             'mark-restored-nodes.yml',
             'read-before-restore.yml',

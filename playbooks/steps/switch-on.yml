@@ -1,14 +1,14 @@
-# Brings back the node `item`, which shut-down-member has switched off. Adds it to `booted` unless it was on already.
+# Brings back the node `item`, which is shut down or booting. Adds it to `booted` unless it was up already.
 - name: Switch {{ item }} on
   block:
     - name: Switch {{ item }} on
-      etcd_node_power: { node: "{{ item }}", state: "on", timeout: "{{ boot_timeout }}" }
+      etcd_node_power: { node: "{{ item }}", state: "on" }
       register: switched
     - name: Note that its boot starts etcd
       set_fact: { booted: "{{ booted | default([]) + [item] }}" }
-      when: switched is changed
-    - include_tasks: platforms/{{ plan.steps }}/finish-boot.yml
-      when: plan.has_head_node
+      when: switched is changed or item in plan.booting
+    - name: Wait until {{ item }} is up
+      wait_for_node: { node: "{{ item }}", timeout: "{{ boot_timeout }}", refusal: "{{ switched.refusal }}" }
     - name: Look for the data on {{ item }}
       etcd_unit_check: { cluster_id: "{{ plan.cluster_id }}", unit_required: false }
       delegate_to: "{{ item }}"

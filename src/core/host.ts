@@ -5,7 +5,7 @@ import type { Risk, RiskOf } from './events/risks.ts';
 import type { InventoryHost } from './inventory.ts';
 import type { Configuration, Consequences } from './platform/configuration.ts';
 import type { ReadGroup, RoleEdit } from './platform/node-selection.ts';
-import type { BootObstacle, ServiceEvent } from './platform/provisioning.ts';
+import type { BootObstacle, ServiceEvent, UnfinishedBoot } from './platform/provisioning.ts';
 import type { LogRange, ServiceCommands, ServiceProcess } from './platform/service.ts';
 import type { HostSettings } from './platform/settings.ts';
 import type { ProcessStart } from './platform/starting.ts';
@@ -315,6 +315,8 @@ export interface Provisioner {
   locateData(host: Probe): Promise<readonly string[]>;
   /** Returns a function that lists the nodes of a category, or of another group of the platform. */
   groupReader(probe: Probe): ReadGroup;
+  /** Returns undefined if the platform counts a host as up, or does not install it. */
+  whyNotUp(host: Probe): Promise<UnfinishedBoot | undefined>;
   /** Switches a node on. Resolves to the reason if that is not possible. */
   switchOn(host: Host, node: string): Promise<string | undefined>;
   readonly serviceLog?: ServiceLog;

@@ -76,6 +76,7 @@ export const NODE_FACTS: Readonly<Record<NodeFact, string>> = {
   clockOffsetMs: 'the offset of the clock',
   deviceStatus: 'the status of the node',
   awaitsConfirmation: 'the questions of the installer',
+  isInMaintenance: 'the mode of the installer',
   role: 'the role of the node',
   nextStart: 'the obstacles to a start',
   installedVersion: 'the installed version',

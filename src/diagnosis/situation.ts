@@ -65,6 +65,8 @@ export interface NodeState {
   readonly deviceStatus?: string | undefined;
   /** True if BCM's installer waits for a person to confirm that it may wipe the node's disk. */
   readonly awaitsConfirmation?: true | undefined;
+  /** True if BCM's installer is in its maintenance mode. */
+  readonly isInMaintenance?: true | undefined;
   /**
    * The source of the node's etcd role in BCM. It is null if the node has no such role, and absent if that is unknown.
    */

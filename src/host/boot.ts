@@ -1,5 +1,7 @@
-import { Failure } from '../core/failure.ts';
+import { AnswerLost, Failure, Unreachable } from '../core/failure.ts';
 import type { Probe } from '../core/host.ts';
+import { orNothing } from '../core/limits/or-nothing.ts';
+import type { UnfinishedBoot } from '../core/platform/provisioning.ts';
 import { readCommand } from './read-command.ts';
 
 /**
@@ -10,6 +12,35 @@ export async function bootOf(probe: Probe): Promise<string> {
   const { stdout } = await probe.read(readCommand(['cat', '/proc/sys/kernel/random/boot_id', '/proc/1/stat']));
   const [id = '', stat = ''] = stdout.split('\n');
   return `${id} ${stat.slice(stat.lastIndexOf(')')).split(' ')[20]}`;
+}
+
+const answers = async (host: Probe): Promise<boolean> => {
+  await host.read(readCommand(['true']));
+  return true;
+};
+
+/**
+ * Decides whether a host is back from a boot, and returns undefined if it is. An answer over ssh is not enough on a
+ * platform whose installer answers too.
+ */
+export async function whyNotBack(host: Probe, hasRestarted = answers): Promise<UnfinishedBoot | undefined> {
+  const { provisioner } = host.platform;
+  try {
+    const unfinished = await provisioner?.whyNotUp(host);
+    if (unfinished) return unfinished;
+    if (!(await hasRestarted(host))) return { stage: 'unknown', why: 'it has not restarted' };
+    // The first answer may still have been about the boot before.
+    return await provisioner?.whyNotUp(host);
+  } catch (error) {
+    if (error instanceof Unreachable || error instanceof AnswerLost) return { stage: 'silent', why: error.message };
+    throw error;
+  }
+}
+
+/** Returns the state of the boot if the platform's installer runs on a host. Nothing that is read there is about its member. */
+export async function findInstaller(host: Probe): Promise<UnfinishedBoot | undefined> {
+  const unfinished = await orNothing(async () => await host.platform.provisioner?.whyNotUp(host));
+  return unfinished?.stage === 'installer' ? unfinished : undefined;
 }
 
 /**

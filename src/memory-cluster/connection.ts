@@ -161,19 +161,23 @@ export async function connect(cluster: MemoryCluster, host: string): Promise<Con
     execute: async job => {
       await reach();
       const startMs = cluster.clock.now();
-      return { ...(await execute(cluster, machine, job)), durationMs: cluster.clock.now() - startMs };
+      return {
+        ...(await execute(cluster, machine.installer ?? machine, job)),
+        durationMs: cluster.clock.now() - startMs,
+      };
     },
     readFile: async (path, signal) => {
       await open(path, signal);
       if (path === '/proc/sys/kernel/random/boot_id') return Buffer.from(`${machine.bootId}\n`);
-      const entry = machine.disk.find(path);
+      const entry = (machine.installer ?? machine).disk.find(path);
       return entry && bytesToSend(entry);
     },
     writeFile: async (path, bytes, mode, signal) => {
       await open(path, signal);
-      if (!machine.disk.find(posix.dirname(path)))
+      const { disk } = machine.installer ?? machine;
+      if (!disk.find(posix.dirname(path)))
         throw new Failure('command-failed', `${host}: ${new NoSuchFile(path).message}`);
-      machine.disk.write(path, contentOf(bytes), mode);
+      disk.write(path, contentOf(bytes), mode);
     },
     close: async () => {},
   };

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { ScriptName } from '../host/scripts/named-script.ts';
 import type { ClusterClock } from './clock.ts';
 import type { Data } from './database.ts';
-import type { Disk, Entry } from './disk.ts';
+import { Disk, type Entry } from './disk.ts';
 import type { Etcd, EtcdHost, Server } from './etcd.ts';
 import { whyEtcdExits } from './etcd-start.ts';
 import { readPodAsUnit } from './kubeadm/pods.ts';
@@ -87,6 +87,10 @@ export class Machine implements EtcdHost {
   login: Login = 'root';
   /** True while the machine refuses connections to sshd, which lasts at most until its next boot. */
   isSshdDown = false;
+  /** The system that answers ssh while BCM's installer runs, which lasts at most until the next boot. */
+  installer: Machine | undefined;
+  /** True for such a system. */
+  isInstaller = false;
   /** True if the disk has no space left for etcd. */
   isFull = false;
   /** True if the firewall rejects connections to etcd's client port. The peer port is in `Etcd.closedPeerPorts`. */
@@ -259,10 +263,20 @@ export class Machine implements EtcdHost {
     if (this.isOn) return;
     this.isOn = true;
     this.isSshdDown = false;
+    this.installer = undefined;
     this.#boots += 1;
     if (this.lacks.has('lasting-journal')) this.clearJournal();
     this.reloadUnits();
     for (const unit of this.enabledUnits) if (this.unit(unit)) this.start(unit);
+  }
+
+  /** Gives logins another root, which has neither units nor data. */
+  enterInstaller(): void {
+    const { name, address, installedVersion: version } = this;
+    const disk = new Disk({ prefix: '/cm/shared', entries: new Map() }, () => this.#clock.now());
+    this.installer = new Machine({ name, address, version }, disk, this.#etcd, this.#clock);
+    this.installer.isInstaller = true;
+    this.installer.#boots = this.#boots;
   }
 
   clearJournal(): void {

@@ -98,6 +98,7 @@ import { etcdPostconditions } from './procedure/etcd_postconditions.ts';
 import { etcdPreconditions } from './procedure/etcd_preconditions.ts';
 import { etcdSnapshots } from './procedure/etcd_snapshots.ts';
 import { etcdUnsavedData } from './procedure/etcd_unsaved_data.ts';
+import { waitForNode } from './procedure/wait_for_node.ts';
 import { rsyncDir } from './rsync_dir/rsync_dir.ts';
 import { etcdIssueCertificates } from './systemd/etcd_issue_certificates.ts';
 import { etcdStopUnits } from './systemd/etcd_stop_units.ts';
@@ -201,6 +202,7 @@ const internal: readonly Module[] = [
   etcdUnsavedData,
   etcdBackupPlace,
   etcdNodePower,
+  waitForNode,
   etcdDataProtection,
   etcdSchedule,
   etcdScheduleInstall,

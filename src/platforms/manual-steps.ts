@@ -33,8 +33,10 @@ export interface ManualSteps {
   unmask?(node: ManualNode): string;
   /** Explains how to find out why an installation has failed, and how to begin it again. */
   repairInstallation?(node: ManualNode): Advice;
-  /** Answers an installer that asks whether it may wipe the node's disk. */
-  answerInstaller?(node: ManualNode, answer: 'confirm' | 'deny'): string;
+  /** Offers both answers to an installer that asks whether it may wipe the node's disk. */
+  answerInstaller?(node: Pick<ManualNode, 'name'>): Advice;
+  /** Explains how to boot a node that stays in its installer, without touching its disk. */
+  leaveInstaller?(node: ManualNode): Advice;
   restoreUnit(node: ManualNode): Advice;
   correctOptions(node: ManualNode): Advice;
   /** Returns the command that takes an option out of the node's role, on platforms that write the unit from it. */

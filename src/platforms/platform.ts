@@ -119,6 +119,8 @@ export interface PlatformNodes {
   readonly statuses: ReadonlyMap<string, string>;
   /** The nodes whose installer waits for a person to confirm that it may wipe the disk. */
   readonly awaitingConfirmation?: readonly string[];
+  /** The nodes whose installer is in its maintenance mode, which only another boot ends. */
+  readonly inMaintenance?: readonly string[];
   /** The source of each node's etcd role, or null if the platform does not run etcd on that node. */
   readonly roles: ReadonlyMap<string, EtcdRoleSource | null>;
   /** Maps each node that has a member to the name of its etcd cluster. */

@@ -26,7 +26,10 @@ test('status offers both answers to an installer that waits, and the node boots 
   await cluster.pass(120);
   const [{ kind, hintParts }] = (await statusOn(cluster)).causes;
   expect(kind).toBe('installer-waits');
-  expect(hintParts.map(({ text }) => text)).toEqual(['To keep its disk', expect.stringContaining('wipes its disk')]);
+  expect(hintParts.map(({ text }) => text)).toEqual([
+    expect.stringContaining('To keep its disk'),
+    expect.stringContaining('wipes its disk'),
+  ]);
   await cluster.cmsh(/cmsh -c '(.*)'/.exec(hintParts[0].commands[0])[1]);
   await cluster.pass(120);
   expect(cluster.healthyVoters).toHaveLength(3);

@@ -11,7 +11,7 @@ export class FakeNode implements ManagedNode {
   readonly name: string;
   readonly done: string[] = [];
   reachable = true;
-  isSilent = false;
+  isInInstaller = false;
   running = false;
   broken = false;
   unit: string | undefined;
@@ -62,8 +62,8 @@ export class FakeNode implements ManagedNode {
     this.running = false;
   }
 
-  async setSilent(isSilent: boolean): Promise<boolean> {
-    this.isSilent = isSilent;
+  async setInInstaller(isInInstaller: boolean): Promise<boolean> {
+    this.isInInstaller = isInInstaller;
     return this.reachable;
   }
 

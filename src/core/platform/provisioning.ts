@@ -24,3 +24,12 @@ export interface BootObstacle {
   /** The action to take before the reboot, as an imperative clause. */
   readonly fix: string;
 }
+
+/** The reason why a node is not back from a boot. */
+export interface UnfinishedBoot {
+  readonly why: string;
+  /** `installer` if the platform's installer runs there, which may answer ssh in place of the node's own system. */
+  readonly stage: 'silent' | 'installer' | 'unknown';
+  /** Set if the boot does not go on until a person has answered the installer's question, or repaired the node. */
+  readonly needs?: 'answer' | 'repair' | undefined;
+}

@@ -62,6 +62,12 @@ export function whyUnexamined(node: NodeState, evidence: ClusterEvidence): Findi
       text: `the installation of ${name} has failed (its status is ${deviceStatus})`,
       ...manualSteps(site).repairInstallation?.(node),
     };
+  if (node.isInMaintenance)
+    return {
+      kind: 'installation-failed',
+      text: `${name} is in the maintenance mode of its installer, which only another boot ends`,
+      ...manualSteps(site).leaveInstaller?.(node),
+    };
   if (node.awaitsConfirmation) return installerWaits(node, site);
   const unread = isInInstaller(node) ? undefined : partlyExamined(node);
   if (unread) return unread;
@@ -121,19 +127,10 @@ function aboutShutdown({ node, user, atMs, note }: Shutdown, { cluster }: Cluste
 }
 
 export function installerWaits(node: AdvisedNode, site: SiteInputs): Finding {
-  const { answerInstaller } = manualSteps(site);
-  const choices = answerInstaller && [
-    { purpose: 'To keep its disk', command: answerInstaller(node, 'deny') },
-    {
-      purpose: 'To install it anew',
-      command: answerInstaller(node, 'confirm'),
-      cost: "wipes its disk, with etcd's data",
-    },
-  ];
   return {
     kind: 'installer-waits',
     text: `the installer of ${node.name} waits for a person to confirm its FULL install`,
-    choices,
+    ...manualSteps(site).answerInstaller?.(node),
     isLast: true,
   };
 }

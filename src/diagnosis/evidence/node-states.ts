@@ -14,7 +14,7 @@ export function nodeState(
   name: string,
   { hosts, groups }: Inventory,
   examinations: readonly Examination[],
-  { statuses, roles, isOff, awaitingConfirmation }: PlatformNodes & { readonly isOff: boolean },
+  { statuses, roles, isOff, awaitingConfirmation, inMaintenance }: PlatformNodes & { readonly isOff: boolean },
 ): NodeState {
   const found = examinations.map(one => one.found.get(name)).find(one => one !== undefined);
   const deviceStatus = statuses.get(name);
@@ -34,6 +34,7 @@ export function nodeState(
     loginProblem,
     deviceStatus,
     awaitsConfirmation: awaitingConfirmation?.includes(name) || undefined,
+    isInMaintenance: inMaintenance?.includes(name) || undefined,
     role,
   };
 }

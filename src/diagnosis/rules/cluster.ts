@@ -163,7 +163,7 @@ export const OVERRIDING_RULES: readonly ClusterRule[] = [
     id: 'runs/absent-nodes',
     finds: {
       'installation-failed':
-        'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
+        'BCM lists a node that an unfinished run is to make a member as INSTALLER_FAILED or INSTALLER_UNREACHABLE, or in maintenance mode.',
       'installer-waits':
         'A node that an unfinished run is to make a member waits for the confirmation of a FULL install.',
       'node-starting': 'A node that an unfinished run is to make a member is booting or being installed.',

@@ -74,7 +74,7 @@ const WHEREABOUTS: readonly MemberRule[] = [
     id: 'member/unexamined',
     finds: {
       'installation-failed':
-        'A voter does not answer, and BCM lists its node as INSTALLER_FAILED or INSTALLER_UNREACHABLE.',
+        'A voter does not answer, and BCM lists its node as INSTALLER_FAILED or INSTALLER_UNREACHABLE, or in maintenance mode.',
       'installer-waits': 'A voter does not answer, because its node waits for the confirmation of a FULL install.',
       'node-starting': 'A voter does not answer, because its node is booting or being installed.',
       'node-slow': 'A voter does not answer, and its host is up but too slow to be examined.',

@@ -6,7 +6,13 @@ import type { Release } from '../releases.ts';
 import { type AnswerTrait, allAnswers, isAnswer, whyImpossible } from './open-questions.ts';
 
 /** The seconds that the traits of a slow site add. */
-const DELAYS_S = { 'slow-shell': 5, 'slow-cmsh': 10, 'slow-start': 200, 'slow-storage': 900 } as const;
+const DELAYS_S = {
+  'slow-shell': 5,
+  'slow-cmsh': 10,
+  'slow-start': 200,
+  'slow-storage': 900,
+  'slow-installer': 100,
+} as const;
 
 export const traits = {
   'head-member': 'the head node is the first member, in place of the first node',
@@ -23,6 +29,7 @@ export const traits = {
   'stacked-control-plane':
     'the API servers run on the hosts of the first three members, not on the head node and the first node',
   'late-installer': 'the node installer asks for its confirmation ten seconds after it has begun',
+  'no-power-control': 'BCM can neither switch a node on nor reset it',
   'https-proxy': 'root has `https_proxy` set to a proxy that does not answer',
   'noisy-login': "root's shell prints at each login, with escape codes and without a line break",
   rhel7: 'as `sles12`, and systemctl, journalctl, sync and curl act like those of RHEL 7',
@@ -37,6 +44,7 @@ export const traits = {
   'slow-cmsh': `each call of cmsh takes ${DELAYS_S['slow-cmsh']} s longer`,
   'slow-start': `the unit of etcd needs ${DELAYS_S['slow-start']} s to open an existing database`,
   'slow-storage': 'a snapshot takes half a minute, and 15 minutes in memory',
+  'slow-installer': `an ordinary boot spends ${DELAYS_S['slow-installer']} s in the node installer, at the speed of CMDaemon`,
 } as const;
 
 export type Trait = keyof typeof traits | AnswerTrait;
@@ -50,8 +58,10 @@ export const delayOf = (site: SiteTraits, trait: keyof typeof DELAYS_S): number 
 
 const isTrait = (word: string): word is Trait => Object.hasOwn(traits, word) || isAnswer(word);
 const allTraits: SiteTraits = [...Object.keys(traits).filter(isTrait), ...allAnswers];
-/** The traits from which a seed draws. A delay has to be named, because it makes a run take many times as long. */
-export const drawnTraits: SiteTraits = allTraits.filter(trait => !isAnswer(trait) && !(trait in DELAYS_S));
+/** The traits from which a seed draws. Those that make a run take many times as long, or wait for a person, have to be named. */
+export const drawnTraits: SiteTraits = allTraits.filter(
+  trait => !isAnswer(trait) && !(trait in DELAYS_S) && trait !== 'no-power-control',
+);
 const traitsSince10: SiteTraits = ['no-kubeadm-manage', 'edited-api-server', 'stacked-control-plane', 'other-ports'];
 
 /** Reads `--site`: seeds and names of traits, separated by commas. A seed draws no answers to open questions, and no delays. */

@@ -74,10 +74,12 @@ export interface BootRecord {
   provisionedBoot: string;
   /** A reboot or an image update that cmsh asked for and that is still pending. */
   wanted: '' | 'reboot' | 'reset' | 'on' | 'imageupdate';
-  /** The state of the confirmation that a FULL install of a data node requires. */
+  /** The state of the confirmation that a FULL install of a data node requires. It lasts until the node goes down. */
   installer: '' | 'waiting' | 'confirmed' | 'denied';
   /** The ID of the boot whose FULL install has failed, if one has. */
   failedBoot?: string;
+  /** The ID of the last boot that has ended in the installer's maintenance mode. */
+  maintenanceBoot?: string;
 }
 
 export interface State {

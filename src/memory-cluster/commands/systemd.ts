@@ -77,6 +77,7 @@ export const systemctl: Program = async (words, { cluster, machine, wait, run })
   const { flags, operands } = optionsOf(words, 'property= no-block now');
   const [verb, name = ''] = operands;
   const unit = name.includes('.') ? name : `${name}.service`;
+  if (machine.isInstaller) return failed(0, `Running in chroot, ignoring command '${verb}'`);
   if (verb === 'show') return showUnit(machine, unit, flags.get('property'));
   if (machine.login === 'unprivileged') return failed(1, `Failed to ${verb} ${unit}: Access denied`);
   if (verb === 'daemon-reload' || verb === 'daemon-reexec') {

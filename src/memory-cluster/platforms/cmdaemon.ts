@@ -94,9 +94,10 @@ function managedNode(machine: Machine, clock: ClusterClock, state: State): Manag
       if (await ifReachable(() => machine.powerOff())) clock.after(REBOOT_MS, () => machine.powerOn());
     },
     switchOn: () => void clock.after(REBOOT_MS, () => machine.powerOn()),
-    setSilent: isSilent =>
+    setInInstaller: isInInstaller =>
       ifReachable(() => {
-        machine.isSshdDown = isSilent;
+        if (isInInstaller) machine.enterInstaller();
+        else machine.installer = undefined;
       }),
     synchronize: excludes =>
       ifReachable(() => {

@@ -8,7 +8,7 @@ import { readCommandLine } from '../../host/shell-analysis/read-command-line.ts'
 import { commandRisks } from '../commands/command-risks.ts';
 import { requireWords } from '../commands/command-words.ts';
 import { seconds } from '../common/common-params.ts';
-import { untilReachable } from './wait_for_connection.ts';
+import { untilBack } from './wait_for_connection.ts';
 
 const SLEEP_S = 2;
 
@@ -18,7 +18,7 @@ export const reboot = act({
   description: [
     'The guards treat it like a restart of the member of etcd on that host: it is refused if the cluster would lose its quorum, and several hosts',
     'restart one after the other. Under BCM it is also refused if the install mode or the exclude lists would cost the member its data, or keep the',
-    'node at the installer.',
+    'node at the installer. There, a node is back only when BCM lists it as `UP`.',
   ].join('\n'),
   params: closedObject({
     reboot_timeout: seconds(600, 'Fail if the host is not back after this many seconds.'),
@@ -47,8 +47,11 @@ export const reboot = act({
   ],
   guarded: true,
   repeat: ({ boot }) => (boot === undefined ? 'never' : 'safe'),
-  done: async (probe, { boot }) =>
-    boot === undefined || boot === (await bootOf(probe)) ? undefined : { rebooted: true, elapsed: 0 },
+  async done(probe, { boot, reboot_timeout }) {
+    if (boot === undefined || boot === (await bootOf(probe))) return undefined;
+    if (!probe.check) await untilBack(probe, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => true);
+    return { rebooted: true, elapsed: 0 };
+  },
   risks: (_params, host) => commandRisks(readCommandLine(['systemctl', 'reboot']), 'reboot', host),
   byHand: (_params, { host }) => [{ host, command: 'systemctl reboot' }],
   async apply(host, { reboot_timeout, pre_reboot_delay, post_reboot_delay, reboot_command, test_command }) {
@@ -56,7 +59,7 @@ export const reboot = act({
     const before = await bootOf(host);
     if (pre_reboot_delay > 0) await pause(host, pre_reboot_delay * 1000);
     await runUntilDisconnected(host, requireWords(reboot_command));
-    await untilReachable(host, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
+    await untilBack(host, { timeoutS: reboot_timeout, sleepS: SLEEP_S }, async () => {
       if ((await bootOf(host)) === before) return false;
       return (await host.run(requireWords(test_command))).code === 0;
     });

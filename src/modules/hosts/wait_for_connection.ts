@@ -1,8 +1,8 @@
-import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
+import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
 import { observe } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
-import { readCommand } from '../../host/read-command.ts';
+import { whyNotBack } from '../../host/boot.ts';
 import { pause } from '../../host/retry.ts';
 import { waitUntil } from '../../host/wait.ts';
 import { seconds } from '../common/common-params.ts';
@@ -10,7 +10,8 @@ import { seconds } from '../common/common-params.ts';
 export const waitForConnection = observe({
   name: 'wait_for_connection',
   summary: 'Waits until the host can be reached.',
-  description: 'Use it after something else has restarted the host; `reboot` waits by itself.',
+  description:
+    'Use it after something else has restarted the host; `reboot` waits by itself. Under BCM, it also waits until BCM lists the node as `UP`, because the node installer answers ssh too.',
   params: closedObject({
     timeout: seconds(600, 'Fail after this many seconds.'),
     delay: seconds(0, 'Wait this many seconds before the first attempt.'),
@@ -29,31 +30,22 @@ export const waitForConnection = observe({
   async observe(probe, { timeout, delay, sleep }) {
     const startedMs = probe.clock.now();
     if (delay > 0 && !probe.check) await pause(probe, delay * 1000);
-    await untilReachable(probe, { timeoutS: timeout, sleepS: sleep }, async () => {
-      await probe.read(readCommand(['true']));
-      return true;
-    });
+    await untilBack(probe, { timeoutS: timeout, sleepS: sleep });
     return { elapsed: (probe.clock.now() - startedMs) / 1000 };
   },
 });
 
-/** Repeats `look` until it returns true. An unreachable host counts as a failure only after the timeout. */
-export async function untilReachable(
+/** Waits until a host is back from a boot. An unreachable host counts as a failure only after the timeout. */
+export async function untilBack(
   probe: Probe,
   { timeoutS, sleepS }: { readonly timeoutS: number; readonly sleepS: number },
-  look: () => Promise<boolean>,
+  hasRestarted?: () => Promise<boolean>,
 ): Promise<void> {
   const startedMs = probe.clock.now();
   const failure = (why: string): Failure =>
     new Failure('timed-out', `${probe.name} did not come back within ${timeoutS} s: ${why}`, {
       result: { elapsed: (probe.clock.now() - startedMs) / 1000 },
     });
-  await waitUntil(probe, { everyMs: sleepS * 1000, timeoutS, goal: `${probe.name} is back`, failure }, async () => {
-    try {
-      return (await look()) ? undefined : 'it has not restarted';
-    } catch (error) {
-      if (error instanceof Unreachable || error instanceof AnswerLost) return error.message;
-      throw error;
-    }
-  });
+  const deadline = { everyMs: sleepS * 1000, timeoutS, goal: `${probe.name} is back`, failure };
+  await waitUntil(probe, deadline, async () => (await whyNotBack(probe, hasRestarted))?.why);
 }

@@ -1,52 +1,63 @@
-import { AnswerLost, Failure, Unreachable } from '../../core/failure.ts';
+import { AnswerLost, Unreachable } from '../../core/failure.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { Host, Probe } from '../../core/host.ts';
 import { converge } from '../../core/module.ts';
 import { closedObject, Type } from '../../core/schema.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import { memoryOf, readKnownCluster } from '../../etcd/client/survey/evidence.ts';
+import { whyNotBack } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
-import { waitUntil } from '../../host/wait.ts';
 import { seconds } from '../common/common-params.ts';
 import { serviceRisk } from '../common/service-risk.ts';
 import { runUntilDisconnected } from '../hosts/reboot.ts';
 
-const POLL_MS = 2000;
 const POWER_OFF = ['systemctl', 'poweroff'];
 
 const params = closedObject({
   node: Type.String({ description: 'The node of the member.' }),
   state: Type.Enum(['on', 'off'], { description: 'Whether it is to be on or off.' }),
-  timeout: seconds(900, 'Fail if the node is not in that state after this many seconds.'),
+  timeout: seconds(900, 'Fail if the node is not off after this many seconds.'),
 });
 
-const returns = Type.Object({});
+const returns = Type.Object({
+  refusal: Type.String({ description: 'The reason why a person has to switch the node on; otherwise empty.' }),
+});
 
-export const etcdNodePower = converge<typeof params, typeof returns, undefined>({
+interface State {
+  readonly isSilent: boolean;
+}
+
+export const etcdNodePower = converge<typeof params, typeof returns, State>({
   name: 'etcd_node_power',
-  summary: "Shuts a member's node down, or switches it on, and waits for that.",
+  summary: "Shuts a member's node down and waits for that, or asks the platform to switch it on.",
   description: [
-    'Runs on the head node. A node counts as on if it answers. A shutdown is noted in the record of the cluster, for `status`, and the guards',
-    'check that the member would come back from a boot. If the platform cannot switch the node on, the task waits for a person to do that.',
+    'Runs on the head node. A node counts as off if it does not answer. A shutdown is noted in the record of the cluster, for `status`, and the',
+    'guards check that the member would come back from a boot. `wait_for_node` waits for that boot.',
   ].join('\n'),
   params,
   returns,
   examples: [{ title: 'After a repair', yaml: "- etcd_node_power:\n    node: node003\n    state: 'on'" }],
   guarded: true,
-  async observe(probe, { node, state }) {
+  async observe(probe, { node, state }, applied) {
+    const result = { refusal: '' };
+    const same = { kind: 'same', state: { isSilent: state === 'off' }, result } as const;
+    if (state === 'on' && (applied || !(await whyNotBack(otherHost(probe, node))))) return same;
     const silence = await whySilent(probe, node);
     // sshd also refuses logins while its host shuts down. Unless a shutdown is recorded, that does not show that the host is off.
     const isLocked = silence instanceof Unreachable && silence.presence === 'locked';
     if (isLocked && state === 'off' && !(await wasShutDown(probe, node))) throw silence;
-    const before = silence ? 'off' : 'on';
-    if (before === state) return { kind: 'same', state: undefined, result: {} };
-    return { kind: 'differs', state: undefined, changes: [{ what: node, before, after: state }], foreseen: {} };
+    if (state === 'off' && silence) return same;
+    const ifAnswering = state === 'on' ? 'booting' : 'on';
+    const changes = [{ what: node, before: silence ? 'off' : ifAnswering, after: state }];
+    return { kind: 'differs', state: { isSilent: silence !== undefined }, changes, foreseen: result };
   },
   risks({ node, state }): readonly Risk[] {
     return state === 'off' ? [{ ...serviceRisk('stop', [node], {}), disconnects: true, reboots: true }] : [];
   },
-  async apply(host, { node, state, timeout }) {
-    await (state === 'off' ? shutDown(host, node) : switchOn(host, node, timeout));
+  async apply(host, { node, state }, { isSilent }) {
+    // A node that answers is booting already.
+    if (state === 'on') return isSilent ? { refusal: await switchOn(host, node) } : { changed: false };
+    await shutDown(host, node);
     return undefined;
   },
   byHand: ({ node, state }) => (state === 'off' ? [{ host: node, command: POWER_OFF.join(' ') }] : []),
@@ -77,17 +88,8 @@ async function shutDown(host: Host, node: string): Promise<void> {
   await runUntilDisconnected(otherHost(host, node), POWER_OFF);
 }
 
-async function switchOn(host: Host, node: string, timeoutS: number): Promise<void> {
+/** Returns the reason why that is not possible, or an empty string. */
+async function switchOn(host: Host, node: string): Promise<string> {
   const { provisioner } = host.platform;
-  const refusal = provisioner ? await provisioner.switchOn(host, node) : 'quorate cannot do that on this platform';
-  const awaited = refusal === undefined ? `${node} is booting` : `waiting for you to switch ${node} on: ${refusal}`;
-  let silence: Failure | undefined;
-  const failure = (): Failure =>
-    new Failure('timed-out', `${node} is not back after ${timeoutS} s: ${silence?.message}`, {
-      note: refusal === undefined ? 'its console shows how far it has come' : `switch it on yourself: ${refusal}`,
-    });
-  await waitUntil(host, { everyMs: POLL_MS, timeoutS, failure }, async () => {
-    silence = await whySilent(host, node);
-    return silence && awaited;
-  });
+  return provisioner ? ((await provisioner.switchOn(host, node)) ?? '') : 'quorate cannot do that on this platform';
 }

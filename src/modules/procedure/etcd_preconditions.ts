@@ -27,7 +27,7 @@ import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '..
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { requireFilesInPlace } from './deleted-files.ts';
 import { findRefusal } from './find-refusal.ts';
-import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
+import { answeringNodes, findHostsToRead, nodesInInstaller } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
 import { withNodesRead } from './read-nodes.ts';
 import { requireCopyPlace } from './require-copy-place.ts';
@@ -95,6 +95,7 @@ const returns = Type.Object({
   answering: stringList('For `restore-cluster`: the nodes of old and new members that answer.'),
   silent: stringList('For `restore-cluster`: those that do not.'),
   shut_down: stringList('The nodes that `shut-down-member` has switched off, and whose members are not back.'),
+  booting: stringList("For `start-member`: those of `nodes` that are in their platform's installer."),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
@@ -167,6 +168,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const status = await readMembers(probe, given.of, via);
     if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
     const downNodes = status.members.flatMap(({ node, health }) => (health === 'unhealthy' && node) || []);
+    const isAway = (node: string): boolean => !status.healthy_voter_nodes.includes(node);
     const bootIds = (await askNodes?.(status.member_nodes, downNodes)) ?? {};
     const situation: StartingState = {
       ...(await withNodesRead(probe, given, situationOf(status, site), via)),
@@ -199,7 +201,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       boot_id: bootIds[given.node] ?? '',
       answering: answeringNodes(bootIds),
       silent: Object.keys(bootIds).filter(node => bootIds[node] === ''),
-      shut_down: shutdowns.map(({ node }) => node).filter(node => !status.healthy_voter_nodes.includes(node)),
+      shut_down: shutdowns.map(({ node }) => node).filter(isAway),
+      booting: given.of === 'start-member' ? await nodesInInstaller(probe, given.nodes.filter(isAway)) : [],
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,

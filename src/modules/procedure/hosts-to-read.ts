@@ -2,14 +2,16 @@
 // based on their inputs.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { otherHost } from '../../etcd/client/client.ts';
 import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/procedures.ts';
 import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
+import { findInstaller } from '../../host/boot.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import { readServingHistories } from './serving-histories.ts';
 import type { SiteParameter } from './situation.ts';
 
-/** The ID of each node's current boot. It is empty for a node that does not answer. */
+/** The ID of each node's current boot. It is empty for a node that does not answer, or only from its installer. */
 type BootIds = Readonly<Record<string, string>>;
 
 export interface HostsToRead {
@@ -84,6 +86,7 @@ export async function readBootIds(probe: Probe, nodes: readonly string[]): Promi
   const read = async (node: string): Promise<string> => {
     try {
       const host = node === probe.name ? probe : probe.peer(node);
+      if (await findInstaller(host)) return '';
       return new TextDecoder().decode(await host.readFile('/proc/sys/kernel/random/boot_id')).trim();
     } catch (error) {
       if (error instanceof Failure && ['unreachable', 'timed-out', 'answer-lost'].includes(error.code)) return '';
@@ -91,4 +94,9 @@ export async function readBootIds(probe: Probe, nodes: readonly string[]): Promi
     }
   };
   return Object.fromEntries(await Promise.all(nodes.map(async node => [node, await read(node)] as const)));
+}
+
+export async function nodesInInstaller(probe: Probe, nodes: readonly string[]): Promise<string[]> {
+  const found = await Promise.all(nodes.map(node => findInstaller(otherHost(probe, node))));
+  return nodes.filter((_, at) => found[at]);
 }

@@ -119,27 +119,28 @@ export interface Provisioning {
   readonly dataNode: boolean;
 }
 
-/** Asks for the status of a node; it may be followed by remarks, such as `[   UP   ] (health check failed)`. */
-export function statusQuery(node: string): CmshQuery<string> {
-  return {
-    commands: ['device', command(['use', node]), 'status'],
-    parse: stdout => {
-      const line = cleanLines(stdout).find(text => text.trimStart().startsWith(`${node} `));
-      return line === undefined ? undefined : /\[\s*([A-Z_]+)/.exec(line)?.[1];
-    },
-  };
+export interface DeviceState {
+  readonly status: string;
+  /** What follows the status, such as `(health check failed)`. */
+  readonly remark: string;
 }
 
-/** The cmsh query for the status of every device, keyed by device name. */
-export const deviceStatusesQuery: CmshQuery<ReadonlyMap<string, string>> = {
+function statesIn(stdout: string): ReadonlyMap<string, DeviceState> | undefined {
+  const rows = cleanLines(stdout).flatMap((line): [string, DeviceState][] => {
+    const [, name, status, remark = ''] = /^\s*([A-Za-z0-9_.-]+?)\s[\s.]*\[\s*([A-Z_]+)[\s\]]*(.*)/.exec(line) ?? [];
+    return name !== undefined && status !== undefined ? [[name, { status, remark }]] : [];
+  });
+  return rows.length === 0 ? undefined : new Map(rows);
+}
+
+export function stateQuery(node: string): CmshQuery<DeviceState> {
+  return { commands: ['device', command(['use', node]), 'status'], parse: stdout => statesIn(stdout)?.get(node) };
+}
+
+/** The cmsh query for the state of every device, keyed by device name. */
+export const deviceStatusesQuery: CmshQuery<ReadonlyMap<string, DeviceState>> = {
   commands: ['device', 'status'],
-  parse: stdout => {
-    const rows = cleanLines(stdout).flatMap((line): [string, string][] => {
-      const [, name, status] = /^\s*([A-Za-z0-9_.-]+?)\s[\s.]*\[\s*([A-Z_]+)/.exec(line) ?? [];
-      return name !== undefined && status !== undefined ? [[name, status]] : [];
-    });
-    return rows.length === 0 ? undefined : new Map(rows);
-  },
+  parse: statesIn,
 };
 
 export interface NodeInterface {

@@ -4,6 +4,10 @@ import type { ManualSteps } from '../manual-steps.ts';
 
 const cmsh = (commands: string): string => shellCommand(['cmsh', '-c', commands]);
 
+/** The manual's way to rescue data: SKIP neither checks nor synchronizes the disk. `--deny` only leads to maintenance mode. */
+const bootUnchecked = (node: string): string =>
+  cmsh(`device; use ${node}; set nextinstallmode SKIP; commit; power reset`);
+
 export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
   const roleIn = (name: string): string => `configurationoverlay; use ${name}; roles; use etcd::host`;
   const role = roleIn(overlay);
@@ -21,7 +25,20 @@ export function bcmSteps(overlay = 'OVERLAY'): ManualSteps {
       return cmsh(`configurationoverlay; use ${node.role.name}; removefrom nodes ${node.name}; commit`);
     },
     unmask: node => onNode(node, 'systemctl unmask etcd'),
-    answerInstaller: (node, answer) => cmsh(`device; installerinteractions -w -n ${node.name} --${answer}`),
+    answerInstaller: ({ name }) => ({
+      choices: [
+        offer('To keep its disk, boot it without the installation', bootUnchecked(name)),
+        {
+          purpose: 'To install it anew',
+          command: cmsh(`device; installerinteractions -w -n ${name} --confirm`),
+          cost: "wipes its disk, with etcd's data",
+        },
+      ],
+    }),
+    leaveInstaller: ({ name }) => ({
+      note: 'Its console and /var/log/node-installer on the head node show why. If BCM cannot reset it, do that yourself',
+      choices: [offer('To boot it from its disk as it is', bootUnchecked(name))],
+    }),
     repairInstallation: ({ name }) => ({
       note: 'Its console and /var/log/node-installer on the head node show why',
       choices: [offer('When that is fixed, boot it again', cmsh(`device; power -n ${name} reset`))],

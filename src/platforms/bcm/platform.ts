@@ -4,6 +4,7 @@ import { otherHost } from '../../etcd/client/client.ts';
 import { NO_NODES, type Platform } from '../platform.ts';
 import { etcdAsUnit } from '../systemd/unit.ts';
 import { CmshReading } from './client/cmsh.ts';
+import { whyNotUp } from './client/installer.ts';
 import { switchOn } from './client/power.ts';
 import { BCM_DIRECTORIES, SHARED_STORAGE } from './cluster.ts';
 import { readReactionMs } from './commits/pace.ts';
@@ -13,7 +14,7 @@ import { commandToPutBack } from './configuration/put-back.ts';
 import { readConfiguration } from './configuration/read-configuration.ts';
 import { keepsDataAtBoot, locateData } from './data-protection.ts';
 import { describeOverlays } from './describe.ts';
-import { statusQuery } from './devices.ts';
+import { stateQuery } from './devices.ts';
 import { devicesByAddress } from './etcd-network.ts';
 import { PACKAGED_ETCDCTL, requireEtcdPackage } from './etcd-package.ts';
 import { kubeadmManage } from './kubeadm-manage.ts';
@@ -53,7 +54,8 @@ export const bcm: Platform = {
   },
   async whyOutOfContact(node) {
     const [head = node.name] = node.group('headnode');
-    if ((await new CmshReading(otherHost(node, head)).tryToAsk(statusQuery(node.name))) !== 'DOWN') return undefined;
+    const state = await new CmshReading(otherHost(node, head)).tryToAsk(stateQuery(node.name));
+    if (state?.status !== 'DOWN') return undefined;
     return {
       text: `BCM lists ${node.name} as DOWN, although it answers ssh`,
       repair: offer('To check its CMDaemon', onNode(node, 'systemctl status cmd')),
@@ -68,6 +70,7 @@ export const bcm: Platform = {
     findBootObstacles,
     keepsDataAtBoot,
     locateData,
+    whyNotUp,
     switchOn,
     serviceLog: { owner: 'BCM', modules: ['cmsh_overlay', 'cmsh_etcd_cluster'], read: readServiceLog, readReactionMs },
     groupReader,

@@ -18,6 +18,7 @@ import { cleanLines } from './output.ts';
 import { categoryPath, devicePath, type ObjectPath, type Values } from './reading.ts';
 import { command } from './script.ts';
 import { readDevices, readObject, readProvisioning } from './session.ts';
+import { readNames } from './values.ts';
 
 /** The names that `stat -f` has for the imported file systems, which BCM excludes by itself. */
 const IMPORTED = /^(nfs|lustre|fuse$|ceph|cifs|smb|panfs|fhgfs|beegfs|gpfs)/;
@@ -28,9 +29,12 @@ const SCRIPT = 'excludelistmanipulatescript';
 /** Returns the host that has cmsh: the active head node, or else this machine. */
 export const headOf = (probe: Probe): Probe => otherHost(probe, probe.group('headnode')[0] ?? 'localhost');
 
+export const isHeadNode = (probe: Probe, name: string): boolean =>
+  ['headnode', 'passive_headnode'].some(group => probe.group(group).includes(name));
+
 /** Returns the device of a host, or undefined if BCM does not provision it. */
 export async function provisionedDevice(head: Probe, name: string): Promise<Device | undefined> {
-  if (['headnode', 'passive_headnode'].some(group => head.group(group).includes(name))) return undefined;
+  if (isHeadNode(head, name)) return undefined;
   const devices = await longCachedRead(head, 'layout', 'devices of cmsh', () => readDevices(new CmshReading(head)));
   return devices.find(device => device.name === name && device.kind === 'node');
 }
@@ -135,17 +139,32 @@ export function harmOfMode({ mode, isDataNode }: NextBoot): string | undefined {
   return isDataNode ? 'would leave the node waiting for a confirmation to wipe its disk' : 'would wipe its disk';
 }
 
+export const CLEARED_DEVICES = 'blockdevicesclearedonnextboot';
+
+/** Reads the block devices that the next boot of a node wipes, whatever its install mode and `datanode` say. */
+export async function readClearedDevices(head: Probe, node: string): Promise<readonly string[]> {
+  const values = await readObject(new CmshReading(head), devicePath(node), [CLEARED_DEVICES]);
+  return readNames(values?.get(CLEARED_DEVICES) ?? []);
+}
+
+export const harmOfClearing = (devices: readonly string[]): string =>
+  `${CLEARED_DEVICES}, which would wipe ${devices.join(', ')}`;
+
 /** Finds what would keep a member from coming back with its data. Throws Failure if cmsh cannot be read. */
 export async function findBootObstacles(host: Probe): Promise<readonly BootObstacle[]> {
   const head = headOf(host);
   try {
     const device = await provisionedDevice(head, host.name);
     if (!device) return [];
-    const boot = await readNextBoot(head, device);
+    const [boot, cleared] = await Promise.all([readNextBoot(head, device), readClearedDevices(head, device.name)]);
+    const edit = (line: string): string => shellCommand(['cmsh', '-c', `device; use ${host.name}; ${line}; commit`]);
+    if (cleared.length > 0)
+      return [{ why: `it has ${harmOfClearing(cleared)}`, fix: `clear that: ${edit(`clear ${CLEARED_DEVICES}`)}` }];
     const harm = harmOfMode(boot);
     if (harm === undefined) return boot.mode === 'AUTO' ? await unprotectedData(head, host) : [];
-    const reset = shellCommand(['cmsh', '-c', `device; use ${host.name}; ${boot.reset}; commit`]);
-    return [{ why: `its install mode ${boot.mode} ${harm}`, fix: `change the mode of its next boot: ${reset}` }];
+    return [
+      { why: `its install mode ${boot.mode} ${harm}`, fix: `change the mode of its next boot: ${edit(boot.reset)}` },
+    ];
   } catch (error) {
     if (error instanceof Unreadable) throw new Failure('unknown-state', error.message);
     throw error;

@@ -8,7 +8,7 @@ import {
   interfacesQuery,
   type NodeInterface,
   type Provisioning,
-  statusQuery,
+  stateQuery,
 } from './devices.ts';
 import {
   type EtcdRole,
@@ -80,7 +80,7 @@ export async function lacksOverlay(cmsh: CmshReading, name: string): Promise<boo
 
 /** Reads the install modes and the status of a node. Undefined if BCM does not know the node. */
 export async function readProvisioning(cmsh: CmshReading, node: string): Promise<Provisioning | undefined> {
-  const question = statusQuery(node);
+  const question = stateQuery(node);
   const path = devicePath(node);
   const properties = ['installmode', 'nextinstallmode', 'datanode'];
   const stdout = await cmsh.ask([...readTogether(path, properties), 'status']);
@@ -93,7 +93,7 @@ export async function readProvisioning(cmsh: CmshReading, node: string): Promise
     const shown = JSON.stringify(Object.fromEntries(values));
     throw new Unreadable(`cannot parse what cmsh on ${cmsh.probe.name} prints for ${node}: ${shown}`);
   }
-  const status = question.parse(together?.rest ?? (await cmsh.ask(question.commands)) ?? '') ?? '';
+  const status = question.parse(together?.rest ?? (await cmsh.ask(question.commands)) ?? '')?.status ?? '';
   const { own: installMode, inherited: inheritedInstallMode } = readInherited(values.get('installmode') ?? []);
   const nextInstallMode = readInherited(values.get('nextinstallmode') ?? []).own;
   return { status, installMode, inheritedInstallMode, nextInstallMode, dataNode };

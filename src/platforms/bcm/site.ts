@@ -4,6 +4,7 @@ import { LIMITS } from '../../core/limits/site-limits.ts';
 import { readCommand } from '../../host/read-command.ts';
 import type { EtcdRoleSource } from '../manual-steps.ts';
 import type { PlatformNodes } from '../platform.ts';
+import { isInMaintenance, isInstalling, openQuestionsQuery } from './client/installer.ts';
 import { nodesWithApiServer } from './control-plane.ts';
 import { type CmshQuery, deviceStatusesQuery, type EffectiveRole, winningRole } from './devices.ts';
 import { etcdRolePath, LEARNERS_SUFFIX, TRIAL_SUFFIX } from './etcd-role.ts';
@@ -60,11 +61,15 @@ export async function readBcmSite(
   });
   const version = await versionAsked;
   const apiHosts = await nodesWithApiServer(roles ?? new Map(), ask);
-  const statuses = (await asked) ?? new Map<string, string>();
-  const installing = [...statuses].flatMap(([node, status]) => (status.startsWith('INSTALL') ? [node] : []));
-  const awaitingConfirmation = installing.length > 0 ? await ask(openQuestionsOf(installing)) : undefined;
+  const states = [...((await asked) ?? [])];
+  const statuses = new Map(states.map(([node, { status }]) => [node, status]));
+  const installing = states.filter(([, state]) => isInstalling(state));
+  const asking = installing.length > 0 ? await ask(openQuestionsQuery) : undefined;
+  const awaitingConfirmation = asking?.filter(name => installing.some(([node]) => node === name));
+  const inMaintenance = installing.flatMap(([node, state]) => (isInMaintenance(state) ? [node] : []));
   return {
     ...(awaitingConfirmation && { awaitingConfirmation }),
+    ...(inMaintenance.length > 0 && { inMaintenance }),
     ...(version === undefined ? {} : { version }),
     statuses,
     roles: new Map(sources),
@@ -74,12 +79,6 @@ export async function readBcmSite(
     ...(isIncomplete ? { isIncomplete } : {}),
   };
 }
-
-/** Queries which of these nodes wait for a confirmation. No source shows the output, so only their names are looked for. */
-const openQuestionsOf = (nodes: readonly string[]): CmshQuery<readonly string[]> => ({
-  commands: ['device', 'installerinteractions'],
-  parse: stdout => nodes.filter(node => stdout.split(/[\s:,]+/).includes(node)),
-});
 
 /** Queries the etcd cluster to which the role of `source` belongs. */
 function clusterQuestion(source: EtcdRoleSource): CmshQuery<string> {

@@ -97,15 +97,18 @@ export async function stageRecovery({ recovery, roles, mishap }: Partial<BootSce
   return cluster;
 }
 
-/** The administrator refuses a FULL install if the installer asks. */
+/** The administrator refuses a FULL install if the installer asks, and then boots the node without a check. */
 export async function boot(cluster: MemoryCluster, node: string, turnsFull = false): Promise<void> {
   if (turnsFull) deviceOf(cluster, node).nextinstallmode = 'FULL';
   takeAway(cluster, node);
   await cluster.pass(10);
   bringBack(cluster, node);
   await cluster.pass(60);
-  if (cluster.bcm.state.boots[node]?.installer === 'waiting')
+  if (cluster.bcm.state.boots[node]?.installer === 'waiting') {
     await cluster.cmsh(`device; installerinteractions -w -n ${node} --deny`);
+    await cluster.pass(10);
+    await cluster.cmsh(`device; use ${node}; set nextinstallmode SKIP; commit; reboot`);
+  }
   await cluster.pass(120);
 }
 

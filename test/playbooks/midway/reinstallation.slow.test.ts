@@ -63,10 +63,10 @@ describe.each(['learner', 'rsync'])('a reinstallation with way=%s', way => {
     await expectResumeToFinish(scene);
   });
 
-  test('that was killed is resumed at once, although the installer is silent and waits for its confirmation', async () => {
+  test('that was killed is resumed at once, although the installer answers ssh and waits for its confirmation', async () => {
     const scene = await begin([], killAtReboot);
     await scene.cluster.pass(120);
-    expect(scene.cluster.machine('node002').isSshdDown).toBe(true);
+    expect(scene.cluster.machine('node002').installer).toBeDefined();
     expect((await scene.status()).causes[0].text).toBe(
       'the installer of node002 waits for a person to confirm its FULL install',
     );

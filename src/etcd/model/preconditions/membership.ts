@@ -212,7 +212,7 @@ export function* replaceFailedMember(
   const [spare] = spareNodes(situation, [replacement]);
   if (isSilent(replacement, situation))
     yield refusal(
-      `${replacement} does not answer`,
+      `${replacement} does not answer${situation.site.traits?.writes_settings ? ', or only from its installer' : ''}`,
       spare === undefined ? undefined : onSpare(spare),
       run('To remove the failed member without replacing it', 'remove-member', { node }),
     );

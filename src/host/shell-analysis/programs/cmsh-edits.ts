@@ -47,6 +47,9 @@ export function effectsOfEdit({ verb, words, place }: CmshCommand): readonly Eff
   const [property = '', ...values] = place.object ? words : words.slice(1);
   if (/^(next)?installmode$/i.test(property))
     return effectsOfInstallMode(property, values[0] ?? '', place, object.devices);
+  // The next boot wipes these devices, as a FULL install does.
+  if (/^blockdevicesclearedonnextboot$/i.test(property) && verb !== 'removefrom' && values.some(Boolean))
+    return effectsOfInstallMode('nextinstallmode', 'FULL', place, object.devices);
   if (place.mode !== 'configurationoverlay' || !isAboutEtcd(object.name)) return [];
   return effectsOfOverlayEdit(verb, property, values, object.name);
 }

@@ -89,13 +89,16 @@ function withoutSelection(effect: Effect): Effect {
   return 'hosts' in effect && effect.hosts?.known === false ? { ...effect, hosts: hostsOf(undefined) } : effect;
 }
 
+/** True for a `shutdown` that only shows or cancels the one that is scheduled. */
+const stopsNothing = (words: readonly string[]): boolean => /(^| )--(show|when[= ]cancel)( |$)/.test(words.join(' '));
+
 /** Returns the effects of a command that needs no commit. */
 function effectsOfCommand({ verb, words, place }: CmshCommand): readonly Effect[] {
   const devicesBy = (args: readonly string[]): NodeSelection | undefined =>
     selectedDevices(args, place.object?.devices);
   if (verb === 'imageupdate' && words.some(word => /^(-[a-z]*w[a-z]*|--write)$/.test(word)))
     return [{ kind: 'exposure', by: 'imageupdate -w', hosts: hostsOf(devicesBy(words)) }];
-  if (verb === 'shutdown') return on(stopsHost, devicesBy(words));
+  if (verb === 'shutdown') return stopsNothing(words) ? [] : on(stopsHost, devicesBy(words));
   // Nobody can be asked when a postponed reboot comes, so the member counts as down from now on.
   const boots = words.some(word => /^--(at|after)\b/.test(word)) ? stopsHost : deferred(reboots);
   if (verb === 'reboot') return on(boots, devicesBy(words));

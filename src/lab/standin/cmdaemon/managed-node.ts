@@ -31,8 +31,11 @@ export interface ManagedNode {
   /** Reboots the node cleanly or with a hard reset. Resolves once the reboot has begun. */
   reboot(how: 'reboot' | 'reset'): Promise<void>;
   switchOn?(): void;
-  /** Makes the node refuse new ssh logins, or accept them again. CMDaemon keeps its connection, and a boot ends the silence. */
-  setSilent(isSilent: boolean): Promise<boolean>;
+  /**
+   * Makes new ssh logins lead into the installer, or to the node's own system again. The installer has neither etcd nor
+   * its data, and its systemctl ignores all commands. CMDaemon keeps its connection, and a boot ends the installer.
+   */
+  setInInstaller(isInInstaller: boolean): Promise<boolean>;
   /** Deletes the files that are neither in the software image nor covered by `excludes`, which are rules of rsync. */
   synchronize(excludes: readonly string[]): Promise<boolean>;
   /**

@@ -16,7 +16,7 @@ const RECONNECT_MS = 300;
  * The real CMDaemon does not log in, so login output before this marker is dropped, and the site's PATH is bypassed.
  */
 const BEGIN = '== cmd\n';
-const PREAMBLE = `PATH=/usr/sbin:/usr/bin; printf '${BEGIN}'\n`;
+const PREAMBLE = `PATH=/usr/sbin:/usr/bin; unset SYSTEMD_OFFLINE; printf '${BEGIN}'\n`;
 
 const OPTIONS = [
   'BatchMode=yes',

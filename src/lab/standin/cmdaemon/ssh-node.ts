@@ -38,7 +38,7 @@ export function sshNode(name: string): ManagedNode {
       // The result is ignored, because a reset breaks the connection.
       await runScript(name, how === 'reset' ? 'systemctl reboot --force --force' : 'systemctl reboot', QUICK_MS);
     },
-    setSilent: isSilent => succeeds(isSilent ? FALL_SILENT : 'systemctl start ssh'),
+    setInInstaller: isInInstaller => succeeds(isInInstaller ? ENTER_INSTALLER : 'systemctl start ssh'),
     synchronize: async excludes => (await runScript(name, syncScript(excludes), SYNC_MS)).status === 0,
     wipe: spool => succeeds(wipeScript(spool ?? SPOOL)),
   };
@@ -56,8 +56,17 @@ cat /proc/sys/kernel/random/boot_id
 if [ -f $unit ]; then cat $unit; fi
 `;
 
-// Open sessions outlive sshd. The timer lets CMDaemon back in if it loses its connection meanwhile.
-const FALL_SILENT = 'systemd-run --quiet --on-active=5min systemctl start ssh && systemctl stop ssh';
+const INSTALLER_SSH = [
+  'Conflicts=ssh.service',
+  'After=ssh.service',
+  'RuntimeDirectory=sshd',
+  'TemporaryFileSystem=/var/lib /cm/local/apps/etcd /etc/systemd/system',
+];
+
+// Open sessions outlive the node's own sshd. Those of the installer have no PAM, so they end with its unit.
+const ENTER_INSTALLER = `systemctl is-active --quiet installer-ssh ||
+  systemd-run --quiet --collect --unit=installer-ssh ${INSTALLER_SSH.map(line => `--property='${line}'`).join(' ')} \\
+    /usr/sbin/sshd -D -o UsePAM=no -o SetEnv=SYSTEMD_OFFLINE=1`;
 
 // If etcd is waiting for a quorum, its start continues after `timeout` has killed systemctl.
 const RESTART = `

@@ -60,6 +60,7 @@ export const KINDS: Record<Kind, KindDescription> = {
       { ...text('Category'), refersTo: 'category' },
       text('Install mode'),
       text('Next install mode'),
+      list('Block devices cleared on next boot'),
       yesno('Data node', false),
       ...excludeLists([]),
       readonly('Status'),

@@ -15,7 +15,7 @@ import { bcmCluster } from '../cluster.ts';
 import { readReactionMs } from '../commits/pace.ts';
 import { exposureAtBoot, keepsData } from '../data-protection.ts';
 import { sameMembers } from '../overlay.ts';
-import { headOf } from '../provisioning.ts';
+import { CLEARED_DEVICES, headOf } from '../provisioning.ts';
 import { readYesNo } from '../values.ts';
 import { isSameObject } from './objects.ts';
 
@@ -155,6 +155,7 @@ async function endedProtections(probe: Probe, before: Configuration, after: Conf
   const keepsDataIn = ({ objects }: Configuration, node: string): boolean => {
     const { values = {} } = objects.find(object => isSameObject(object, { from: 'node', name: node })) ?? {};
     const [installMode = '', nextInstallMode = ''] = [values.installmode?.[0], values.nextinstallmode?.[0]];
+    if (values[CLEARED_DEVICES]?.length) return false;
     return keepsData({ installMode, nextInstallMode, dataNode: readYesNo(values.datanode ?? []) === true });
   };
   const hosts = (await readHostsToProtect(probe)).filter(

@@ -6,6 +6,7 @@ import { type CmshReading, ifReadable } from '../client/cmsh.ts';
 import { CLUSTER_FLAGS, etcdClusterPath } from '../etcd-cluster.ts';
 import { etcdRolePath, etcdRoleProperties } from '../etcd-role.ts';
 import { cleanLines, isRule } from '../output.ts';
+import { CLEARED_DEVICES } from '../provisioning.ts';
 import { categoryPath, devicePath, type ObjectPath, overlayPath } from '../reading.ts';
 import { lacksOverlay, readObject } from '../session.ts';
 import { readInherited, readNames, readNodes } from '../values.ts';
@@ -15,7 +16,7 @@ export type ObjectName = Omit<ConfiguredObject, 'values'>;
 const KINDS: Readonly<Record<string, { path(name: string): ObjectPath; readonly properties: readonly string[] }>> = {
   overlay: { path: overlayPath, properties: ['priority', 'allheadnodes', 'nodes', 'categories'] },
   category: { path: categoryPath, properties: ['installmode'] },
-  node: { path: devicePath, properties: ['installmode', 'nextinstallmode', 'datanode'] },
+  node: { path: devicePath, properties: ['installmode', 'nextinstallmode', 'datanode', CLEARED_DEVICES] },
   etcd: { path: etcdClusterPath, properties: [...CLUSTER_FLAGS.values()] },
 };
 

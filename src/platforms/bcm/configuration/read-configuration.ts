@@ -15,7 +15,7 @@ import { CmshReading, Unreadable } from '../client/cmsh.ts';
 import { type Device, deviceQueries, winningRole } from '../devices.ts';
 import { CLUSTER_FLAGS } from '../etcd-cluster.ts';
 import { problemIn } from '../output.ts';
-import { harmOfMode, headOf } from '../provisioning.ts';
+import { CLEARED_DEVICES, harmOfClearing, harmOfMode, headOf } from '../provisioning.ts';
 import { readDevices, readEffectiveRoles } from '../session.ts';
 import { isSameObject, type ObjectName, readConfiguredObject } from './objects.ts';
 
@@ -84,7 +84,11 @@ function nodeWithRole({ device, source }: RoleHolder, objects: readonly Configur
   const ofCluster = Object.entries(shared).flatMap(([name, values]) =>
     isFlag(name) ? [] : [[`etcd ${name}`, values]],
   );
-  const { nextinstallmode = [], installmode = [] } = valuesOf({ from: 'node', name: device.name });
+  const {
+    nextinstallmode = [],
+    installmode = [],
+    [CLEARED_DEVICES]: cleared = [],
+  } = valuesOf({ from: 'node', name: device.name });
   const { installmode: inherited = [] } = valuesOf({ from: 'category', name: device.category });
   const [mode = 'AUTO'] = [...nextinstallmode, ...installmode, ...inherited].map(name => name.toUpperCase());
   const harm = harmOfMode({ mode, isDataNode: false, reset: '' });
@@ -95,6 +99,6 @@ function nodeWithRole({ device, source }: RoleHolder, objects: readonly Configur
     options: [...sharedFlags, ...options],
     identity: JSON.stringify([spool, advertisepeerurls]),
     settings: JSON.stringify({ ...others, ...Object.fromEntries(ofCluster) }),
-    harmOfBoot: harm && `the install mode ${mode}, which ${harm}`,
+    harmOfBoot: cleared.length > 0 ? harmOfClearing(cleared) : harm && `the install mode ${mode}, which ${harm}`,
   };
 }

@@ -4,7 +4,7 @@ import type { ClusterHosts } from '../../../core/cluster.ts';
 import { Refused } from '../../../core/failure.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { LIMITS } from '../../../core/limits/site-limits.ts';
-import { readCommand } from '../../../host/read-command.ts';
+import { whyNotBack } from '../../../host/boot.ts';
 import { pause } from '../../../host/retry.ts';
 import { waiterOf } from '../../interpreter/run-context.ts';
 import { awaitCluster, readWhile } from '../await-cluster.ts';
@@ -82,8 +82,8 @@ async function awaitBoots(effects: Effects, cluster: ClusterHosts, safety: Safet
     safety.emit({ type: 'waiting', message: `the run waits until ${effect.host} has booted` });
     await awaitCluster(cluster, safety, {
       limitMs: Math.max(0, (effect.cause.endedMs ?? nowMs) + LIMITS.boot.ms - nowMs),
-      read: () => orNothing(() => probeForRun(effect.host, safety).read(readCommand(['true']))),
-      isSettled: answer => answer !== undefined || safety.halted(false) !== undefined,
+      read: () => orNothing(async () => !(await whyNotBack(probeForRun(effect.host, safety)))),
+      isSettled: isBack => isBack === true || safety.halted(false) !== undefined,
     });
     safety.awaited.drop([effect]);
   }

@@ -135,13 +135,15 @@ describeOnLab('BCM as it provisions its nodes', () => {
     expect(await runPlaybook(lab, words)).toMatchObject({ exitCode: 0, changes: [] });
   });
 
-  test('a reinstallation that was killed is resumed while its node refuses ssh and waits for the confirmation', async () => {
+  test('a reinstallation that was killed is resumed while its installer answers ssh and waits for the confirmation', async () => {
     await cmsh('device; use node002; set datanode yes; commit');
     const words = ['replace-online-member', ...inputs('node=node002', `boot=${await bootOf('node002')}`)];
     const isWaiting = event => event.type === 'progress' && event.where.name === 'Reinstall node002';
     await disturb(lab, ['quorate', 'run', ...quickly(words), '--yes', '--json'], isWaiting, () => killRun(lab));
     await expect.poll(() => cmsh('device; status -n node002'), WAIT).toContain('INSTALLING');
-    expect((await lab.exec('headnode', ['ssh', 'node002', 'true'])).exitCode).toBe(255);
+    const unitState = async () =>
+      (await lab.exec('headnode', ['ssh', 'node002', 'systemctl', 'is-active', 'etcd'])).stderr;
+    await expect.poll(unitState, WAIT).toContain('Running in chroot');
 
     const status = async () => JSON.parse((await lab.exec('headnode', ['quorate', 'status', '--json'])).stdout);
     const cause = async () => (await status()).causes[0].text;

@@ -383,7 +383,7 @@ describe('provisioning', () => {
     await vi.advanceTimersByTimeAsync(600_000);
     expect(device(world.store.state)?.values.status).toBe('INSTALLING');
     expect(world.store.state.boots.node002?.installer).toBe('waiting');
-    expect(world.node('node002').isSilent).toBe(true);
+    expect(world.node('node002').isInInstaller).toBe(true);
     expect(world.node('node002').done).toEqual(['reboot']);
     await world.commit(state => {
       bootOf(state, 'node002').installer = 'confirmed';
@@ -391,7 +391,7 @@ describe('provisioning', () => {
     await vi.advanceTimersByTimeAsync(21_000);
     expect(world.node('node002').done).toEqual(['reboot', 'wipe']);
     expect(device(world.store.state)?.values.status).toBe('INSTALLER_CALLINGINIT');
-    expect(world.node('node002').isSilent).toBe(false);
+    expect(world.node('node002').isInInstaller).toBe(false);
     await vi.advanceTimersByTimeAsync(120_000);
     expect(device(world.store.state)?.values).toMatchObject({ status: 'UP', nextinstallmode: '' });
     expect(world.node('node002').done).toContain('restart');

@@ -96,7 +96,7 @@ function cell(session: Session, kind: Kind, object: CmObject | Role, key: string
 
 /** Formats a device's status: `[   UP   ]`, `[  DOWN  ]` or `[ INSTALLING ]`. */
 export function formatStatus(device: CmObject | Role): string {
-  const status = String(device.values.status ?? '');
+  const status = device.values.closed === true ? 'CLOSED' : String(device.values.status ?? '');
   const left = Math.floor((8 - status.length) / 2);
   return `[${status.padStart(status.length + Math.max(left, 1)).padEnd(Math.max(8, status.length + 2))}]`;
 }

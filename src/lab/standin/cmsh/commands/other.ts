@@ -112,7 +112,8 @@ export const otherCommands: readonly CommandDescription[] = [
 
 /** Formats a status line: `node001 .............. [   UP   ]`. */
 function statusLine(device: CmObject): string {
-  return `${device.name} ${'.'.repeat(Math.max(24 - device.name.length, 2))} ${formatStatus(device)}`;
+  const remark = device.values.remark ? ` (${device.values.remark})` : '';
+  return `${device.name} ${'.'.repeat(Math.max(24 - device.name.length, 2))} ${formatStatus(device)}${remark}`;
 }
 
 function namedBy(session: Session, mode: ObjectKind, name: string): string[][] {

@@ -4,6 +4,7 @@ import { excludeListOf } from '../../cmdaemon/exclude-lists.ts';
 import { bootOf } from '../../cmdaemon/provisioning.ts';
 import type { BootRecord } from '../../state.ts';
 import { type CommandOutput, failure, notFound, type Session, success } from '../session.ts';
+import { listTable } from '../tables.ts';
 import { type CommandDescription, takeOptions, texts } from './command.ts';
 import { SELECTING_OPTIONS, selectedNames } from './selection.ts';
 
@@ -26,21 +27,43 @@ export const powerCommands: readonly CommandDescription[] = [
   },
   {
     names: ['power'],
-    usage: 'power [-n nodes] reset|on [node ...]',
+    usage: 'power [-f] [-n nodes] reset|on [node ...]',
     summary: 'Reset nodes, or switch them on; on a practice cluster, only the lab can switch them on',
     levels: ['mode', 'object'],
     modes: ['device'],
     run: async (session, words) => {
-      const given = texts(words);
+      const given = texts(words).filter(word => word !== '-f' && word !== '--force');
+      const isForced = given.length < words.length;
       const wanted = given.find(word => word === 'reset' || word === 'on');
       if (wanted === undefined) return failure('Usage: power [-n nodes] reset|on');
       const nodes = nodesOf(session, given.toSpliced(given.indexOf(wanted), 1));
       if ('failed' in nodes) return nodes;
-      const report = (result: string) => nodes.names.map(name => `custom ${'.'.repeat(17)} [${result}] ${name}`);
-      if (wanted === 'on' && !session.state.canSwitchOn) return success(report('  FAILED  ').join('\n'));
-      await wantBoots(session, nodes.names, wanted);
-      return success(report(wanted === 'on' ? '    ON    ' : '  RESET   ').join('\n'));
+      const { canSwitchOn, site, objects } = session.state;
+      const hasControl = !site.includes('no-power-control') && (wanted === 'reset' || canSwitchOn);
+      const isClosed = (name: string) => objects.device.some(one => one.name === name && one.values.closed === true);
+      const obeying = nodes.names.filter(name => hasControl && (isForced || !isClosed(name)));
+      await wantBoots(session, obeying, wanted);
+      const done = wanted === 'on' ? '    ON    ' : '  RESET   ';
+      const lineOf = (name: string) =>
+        `custom ${'.'.repeat(17)} [${obeying.includes(name) ? done : '  FAILED  '}] ${name}`;
+      return success(nodes.names.map(lineOf).join('\n'));
     },
+  },
+  {
+    names: ['close'],
+    usage: 'close [-n nodes | node ...]',
+    summary: 'Stop watching nodes',
+    levels: ['mode', 'object'],
+    modes: ['device'],
+    run: (session, words) => setClosed(session, texts(words), true),
+  },
+  {
+    names: ['open'],
+    usage: 'open [-n nodes | node ...]',
+    summary: 'Watch closed nodes again',
+    levels: ['mode', 'object'],
+    modes: ['device'],
+    run: (session, words) => setClosed(session, texts(words), false),
   },
   {
     names: ['reset'],
@@ -101,13 +124,12 @@ export const powerCommands: readonly CommandDescription[] = [
       const all = session.state.objects.device.map(device => device.name);
       const nodes = everywhere ? { names: all } : nodesOf(session, rest);
       if ('failed' in nodes) return nodes;
-      const waiting = await waitingAmong(session, nodes.names);
       if (verdict !== undefined) {
-        await changeBoots(session, waiting, boot => {
+        await changeBoots(session, await waitingAmong(session, nodes.names), boot => {
           boot.installer = verdict;
         });
       }
-      return success(waiting.map(name => `${name}: FULL install ${verdict ?? 'waits for confirmation'}`).join('\n'));
+      return success(await interactionsOf(session, nodes.names));
     },
   },
 ];
@@ -122,6 +144,31 @@ function nodesOf(session: Session, words: readonly string[]): { names: readonly 
   const devices = session.state.objects.device.filter(device => device.values.type !== 'HeadNode');
   const missing = names.find(name => !devices.some(device => device.name === name));
   return missing === undefined ? { names } : notFound('device', missing);
+}
+
+async function setClosed(session: Session, words: readonly string[], closed: boolean): Promise<CommandOutput> {
+  const nodes = nodesOf(session, words);
+  if ('failed' in nodes) return nodes;
+  await session.store.update(({ objects }) => {
+    for (const device of objects.device) if (nodes.names.includes(device.name)) device.values.closed = closed;
+    return true;
+  });
+  return success();
+}
+
+const INTERACTION_COLUMNS = ['Hostname', 'Category', 'Type', 'Timestamp', 'Action', 'Status'];
+
+/** A row stays after its question was answered. The sources do not show what the column Action holds. */
+async function interactionsOf(session: Session, names: readonly string[]): Promise<string> {
+  const { boots, objects } = await session.store.load();
+  const rows = objects.device.flatMap(({ name, values }) => {
+    const answer = names.includes(name) && boots[name]?.installer;
+    const status = answer === 'waiting' ? 'pending' : answer;
+    return status ? [[name, String(values.category), 'full install', '', '', status]] : [];
+  });
+  if (rows.length === 0) return 'No installer interactions found';
+  const columns = INTERACTION_COLUMNS.map(header => ({ header, width: 0 }));
+  return listTable(columns, rows, { headers: true, cellWidth: 0 });
 }
 
 async function waitingAmong(session: Session, names: readonly string[]): Promise<string[]> {

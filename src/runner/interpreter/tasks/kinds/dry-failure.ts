@@ -1,7 +1,7 @@
 // Check mode: asks the dry run whether a module's failure would happen in the real run too.
 
 import { isPartOf, isShippedStep } from '../../../../core/event.ts';
-import { type Failure, Unreachable } from '../../../../core/failure.ts';
+import { Failure, Unreachable } from '../../../../core/failure.ts';
 import { filesOn, Mismatch } from '../../../../core/modules/mismatch.ts';
 import { Unknown } from '../../../../core/value.ts';
 import type { ModuleOutcome } from '../../result.ts';
@@ -31,14 +31,15 @@ export async function isSureFailure(failure: Failure, attempt: AttemptContext, e
 }
 
 /**
- * Returns an unknown outcome if the task has failed because its host is silent in its installer. The real run reaches
- * the task only after waiting for that host.
+ * Returns an unknown outcome if the task has failed because its host is in its installer, which is silent or has
+ * another root. The real run reaches the task only after waiting for that host.
  */
 export function outcomeBeforeInstallation(error: unknown, attempt: AttemptContext): ModuleOutcome | undefined {
   const { pass, where } = attempt;
-  if (!pass.kind.predicts || !(error instanceof Unreachable)) return undefined;
+  if (!pass.kind.predicts || !(error instanceof Failure)) return undefined;
+  const host = error instanceof Unreachable ? error.host : where.on;
   const isBeingInstalled = pass.dryRun.assumed.some(
-    risk => risk.kind === 'service' && risk.wipesDisks && !risk.reinstalls && risk.hosts.includes(error.host),
+    risk => risk.kind === 'service' && risk.wipesDisks && !risk.reinstalls && risk.hosts.includes(host),
   );
   if (!isBeingInstalled) return undefined;
   showAsStep(attempt);

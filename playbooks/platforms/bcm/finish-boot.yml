@@ -1,3 +1,0 @@
-# The node may answer ssh while its installer still runs.
-- name: Wait until BCM reports {{ item }} as up
-  cmsh_device: { node: "{{ item }}", status: up, timeout: "{{ boot_timeout }}" }
