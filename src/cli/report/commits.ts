@@ -2,7 +2,7 @@
 import type { StampedEvent } from '../../core/event.ts';
 import type { Risk } from '../../core/guard.ts';
 import type { ServiceEvent } from '../../core/platform/provisioning.ts';
-import type { ReportedChange } from './changes.ts';
+import { type ReportedChange, stepTitle } from './changes.ts';
 
 export interface Commits {
   /** The name of the platform. */
@@ -25,9 +25,13 @@ type Log = Extract<StampedEvent, { type: 'service-log' }>;
 interface Change {
   readonly title: string;
   readonly begunAtMs: number;
+  /** When the platform had taken the change, as far as that is known. Delays count from here. */
+  readonly sentAtMs: number;
   readonly isCommit: boolean;
   readonly risks: readonly Risk[];
   readonly starts: readonly string[];
+  /** True if no healthy voter goes down, so that a member which it stops may be down already. */
+  readonly keepsVoters?: boolean;
 }
 
 type Effects = Pick<Change, 'risks' | 'starts'>;
@@ -64,16 +68,14 @@ function changesIn(events: readonly StampedEvent[], changes: readonly ReportedCh
   const found = events.filter(event => event.type === 'configured').filter(({ effects }) => effects.length > 0);
   const ofCommands = found.map(({ tasks, sinceMs, effects: risks }): Change => {
     const starts = risks.flatMap(risk => (risk.kind === 'configuration' ? (risk.starts ?? []) : []));
-    return { title: tasks.join(', '), begunAtMs: sinceMs, isCommit: true, risks, starts };
+    return { title: tasks.join(', '), begunAtMs: sinceMs, sentAtMs: sinceMs, isCommit: true, risks, starts };
   });
+  const sent = events.filter(event => event.type === 'settling');
   const others = changes.map(({ title, begunAtMs, module, verdicts, starts }): Change => {
-    return {
-      title,
-      begunAtMs,
-      isCommit: log.modules.includes(module),
-      risks: verdicts.map(({ risk }) => risk),
-      starts,
-    };
+    const sentAtMs = sent.find(({ atMs, where }) => atMs >= begunAtMs && stepTitle(where) === title)?.atMs ?? begunAtMs;
+    const risks = verdicts.map(({ risk }) => risk);
+    const keepsVoters = verdicts.every(({ before, after }) => before?.healthy === after?.healthy);
+    return { title, begunAtMs, sentAtMs, isCommit: log.modules.includes(module), risks, starts, keepsVoters };
   });
   const isCovered = ({ isCommit, begunAtMs }: Change): boolean =>
     !isCommit && found.some(({ sinceMs, atMs }) => sinceMs <= begunAtMs && begunAtMs <= atMs);
@@ -131,7 +133,7 @@ const meets = (entry: ServiceEvent, { verb, host }: Assumption): boolean =>
   isOfEtcd(entry) && entry.host === host && ACTIONS[verb].includes(entry.action);
 
 function rowOf(cause: Cause, log: Log): Commit {
-  const { begunAtMs: atMs, title } = cause.change;
+  const { sentAtMs: atMs, title } = cause.change;
   const row = { atMs, title, assumed: describeAssumptions(cause.change) };
   const whyUnread = atMs > log.atMs ? 'the run has not read the log since' : log.whyUnread;
   if (whyUnread !== undefined) return { ...row, logged: [`unknown: ${whyUnread}`], differences: [] };
@@ -141,7 +143,8 @@ function rowOf(cause: Cause, log: Log): Commit {
     ({ atMs: whenMs, service, action }) => `after ${secondsTo(whenMs)} s: ${service} ${action}`,
   );
   const { reactionMs = Number.POSITIVE_INFINITY } = log;
-  const missing = listed([...cause.open], ({ verb }) => `no ${verb} within ${secondsTo(log.atMs)} s`);
+  const due = [...cause.open].filter(({ verb }) => verb !== 'stop' || !cause.change.keepsVoters);
+  const missing = listed(due, ({ verb }) => `no ${verb} within ${secondsTo(log.atMs)} s`);
   const isOverdue = log.atMs - atMs > reactionMs;
   const ofEtcd = cause.entries.filter(({ entry }) => isOfEtcd(entry));
   const unassumed = ofEtcd.filter(({ as }) => !as).map(({ entry }) => entry);

@@ -7,6 +7,7 @@ import { runOn } from '../../support/memory-cluster/runs.ts';
 
 const JOBS = {
   removal: ['remove-member', { node: 'node003' }],
+  replacement: ['replace-failed-member', { node: 'node003', replacement: 'node004' }],
   addition: ['add-member', { node: 'node004', even: true }],
 };
 
@@ -56,6 +57,10 @@ test.each([
   ['addition', 'move-restarts-none', /^Move node004 .*: no restart within \d+ s on node004$/],
 ])('a %s with %s is marked', async (job, trait, difference) => {
   expect(differencesIn(await rowsOf(job, [trait]))).toEqual([expect.stringMatching(difference)]);
+});
+
+test('BCM need not stop a member whose node is off', async () => {
+  expect(differencesIn(await rowsOf('replacement', [], cluster => cluster.machine('node003').powerOff()))).toEqual([]);
 });
 
 test('a reaction that comes later than assumed is marked', async () => {

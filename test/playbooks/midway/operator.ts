@@ -49,7 +49,8 @@ export function operatorAt(cluster: MemoryCluster, format = VERSION) {
       prompts,
       repeated: runs.values().some(run => run.job === job),
     });
-    const about = { playbook: name, cwd: '/', inputs, options: { allow } };
+    const inventory = { hosts: cluster.machines.map(({ name }) => ({ name })), groups: {} };
+    const about = { playbook: name, cwd: '/', inputs, inventory, options: { allow } };
     runs.set([...cluster.journals.keys()].at(-1), { job, about, last });
     return last;
   }

@@ -30,6 +30,7 @@ const recordOf = (id: string, more = {}) => ({
 
 function resumptionOf(recordedRun: object, options = {}): Resumption {
   const deps = {
+    prompts: {},
     recordedRun: { interrupted: [], ...recordedRun },
     options,
     mask: (value: unknown) => value,
