@@ -55,7 +55,9 @@ describe('a file of tasks that cannot be loaded', () => {
   });
 
   test('is only a doubt if an earlier task writes it', async () => {
-    const run = await runOn(await three(), including(`copy: { dest: ${broken}, content: '[]' }`));
+    const cluster = await three();
+    cluster.machine('node003').disk.write(broken, '');
+    const run = await runOn(cluster, including(`copy: { dest: ${broken}, content: '[]' }`));
     expect([run.outcome, changesOf(run).length]).toEqual(['failed', 1]);
   });
 });
