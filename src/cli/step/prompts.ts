@@ -27,7 +27,8 @@ export class CommitNews implements View {
   readonly #shown = new Map<number, string>();
 
   event(event: StampedEvent): void {
-    if (['judged', 'changing', 'settling', 'ended', 'configured', 'service-log'].includes(event.type)) this.#events.push(event);
+    if (['judged', 'changing', 'settling', 'ended', 'configured', 'service-log'].includes(event.type))
+      this.#events.push(event);
   }
 
   take(): { readonly platform: string | undefined; readonly commits: readonly Commit[] } {

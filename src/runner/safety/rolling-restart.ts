@@ -1,4 +1,12 @@
-import type { ClusterAccess, LeadershipRisk, MembershipView, Risk, ServiceRisk, Verdict } from '../../core/guard.ts';
+import type {
+  ClusterAccess,
+  LeadershipRisk,
+  MembershipView,
+  QuorumStatus,
+  Risk,
+  ServiceRisk,
+  Verdict,
+} from '../../core/guard.ts';
 import { probeOf, withoutTaskOptions } from '../interpreter/hosts/host.ts';
 import type { UpcomingTask } from '../interpreter/parts.ts';
 import { clusterOn, memberOn, readMembership } from './membership.ts';
@@ -59,10 +67,10 @@ export async function planLeadershipTransfer(
   return { name: `Move leadership to ${successor.name}`, verdict, risk, access };
 }
 
-const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';
+export const isRestart = (risk: Risk): risk is ServiceRisk => risk.kind === 'service' && risk.effect === 'restart';
 
 /** Only the host shows that the restart of another unit reaches etcd, so the hosts of such a task are in no order. */
-export const isIndirectRestart = (risk: Risk): risk is ServiceRisk => isRestart(risk) && risk.through !== undefined;
+const isIndirectRestart = (risk: Risk): risk is ServiceRisk => isRestart(risk) && risk.through !== undefined;
 
 const isStop = (risk: Risk): boolean => risk.kind === 'service' && risk.effect === 'stop';
 
@@ -74,7 +82,5 @@ export const isSingleRestart = (risks: readonly Risk[]): boolean =>
   risks.some(risk => isRestart(risk) && !risk.together);
 
 /** True if as many voters are healthy as before a restart, and there is a leader. */
-export const isAsHealthyAs = (before: MembershipView, now: MembershipView | undefined): boolean =>
-  now !== undefined &&
-  now.quorumStatus.healthy >= before.quorumStatus.healthy &&
-  now.members.some(({ leader }) => leader);
+export const isAsHealthyAs = (before: QuorumStatus, now: MembershipView | undefined): boolean =>
+  now !== undefined && now.quorumStatus.healthy >= before.healthy && now.members.some(({ leader }) => leader);

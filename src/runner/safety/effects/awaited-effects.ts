@@ -23,7 +23,10 @@ interface Cause {
 /** For each kind of evidence that ends an effect, what the wait for it has to know. */
 interface Details {
   /** The member has another process, or the platform has had its time. With `newOptions`, the restart has to come. */
-  'other-process': { readonly newOptions: Readonly<Record<string, string | null>> | undefined };
+  'other-process': {
+    readonly newOptions: Readonly<Record<string, string | null>> | undefined;
+    readonly reboots: boolean;
+  };
   /** The host `asked` has no restart coming from the tasks since the `first`. `isNamed` is true if their words name one. */
   'no-restart': { readonly asked: string; readonly isNamed: boolean; readonly first: Cause; reboots: boolean };
   /** The host answers again after its reboot. */
@@ -111,14 +114,14 @@ export class AwaitedEffects {
   }
 
   #expect(risk: ServiceRisk, cause: Cause, awaitsProcess: boolean): void {
-    const { effect, hosts, keepsProcess, changedOptions, changesSettings } = risk;
+    const { effect, hosts, keepsProcess, changedOptions, changesSettings, reboots = false } = risk;
     for (const host of hosts) {
       const isRestart = effect === 'restart' && hosts.length === 1 && !keepsProcess;
       this.put({ until: 'return', host, cause, isRestart });
       if (effect !== 'restart') this.put({ until: 'stop', host, cause });
       const newOptions = changedOptions?.[host] ?? (changesSettings && risk.isDeferred ? {} : undefined);
       const isDeferred = effect === 'restart' && !risk.anyHost && (risk.isDeferred || newOptions);
-      if (awaitsProcess && isDeferred) this.put({ until: 'other-process', host, cause, newOptions });
+      if (awaitsProcess && isDeferred) this.put({ until: 'other-process', host, cause, newOptions, reboots });
     }
     this.#expectPossible(risk, cause);
   }

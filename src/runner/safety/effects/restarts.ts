@@ -83,7 +83,7 @@ async function readStage(effect: Restart, cluster: ClusterHosts, safety: SafetyS
   const serves = safety.history.at(cluster.access)?.members.some(row => row.host === host && row.serves);
   if (serves)
     return { effect, evidence: `${'asked' in effect ? effect.asked : host} does not say whether one is coming` };
-  if (effect.until === 'no-restart' && effect.reboots) safety.awaited.put({ until: 'other-boot', host, cause });
+  if (effect.reboots) safety.awaited.put({ until: 'other-boot', host, cause });
   return 'begun';
 }
 
@@ -100,15 +100,16 @@ async function askHost(effect: Question, safety: SafetyState): Promise<Stage | u
 }
 
 async function askProcess(effect: AwaitedEffect<'other-process'>, safety: SafetyState): Promise<Stage> {
-  const { host, cause, newOptions } = effect;
+  const { host, cause, newOptions, reboots } = effect;
   const probe = freshProbe(host, safety);
   const ageMs = await probe.platform.etcd.readAgeMs(probe);
-  if (ageMs === 0) return 'begun';
   const nowMs = probe.clock.now();
-  if (ageMs <= nowMs - cause.sinceMs) return 'over';
+  // Another process is no evidence of a reboot, because a later task may have restarted etcd.
+  if (!reboots && ageMs <= nowMs - cause.sinceMs) return ageMs === 0 ? 'begun' : 'over';
   const isCertain = newOptions !== undefined && !cause.isDoubtful;
   const mayStillCome = isCertain || nowMs < (cause.endedMs ?? nowMs) + (await readReactionMs(safety));
-  return mayStillCome ? { effect, evidence: 'it still has its old process' } : 'over';
+  if (!mayStillCome) return 'over';
+  return { effect, evidence: reboots ? 'its host has not gone down' : 'it still has its old process' };
 }
 
 const freshProbe = (host: string, safety: SafetyState): Probe => withoutReadCache(probeForRun(host, safety));

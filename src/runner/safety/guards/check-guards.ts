@@ -7,6 +7,7 @@ import {
   isAllowed,
   type Judgement,
   type MembershipView,
+  type QuorumStatus,
   type Risk,
   type Verdict,
 } from '../../../core/guard.ts';
@@ -212,7 +213,11 @@ function recordReading(access: ClusterAccess, { verdict, seen }: Judgement, safe
  * them in the meantime, the run is halted, but the task has succeeded. If the cluster cannot be read, the next guard
  * check decides.
  */
-export async function recordMembership(risks: readonly Risk[], attempt: GuardedAttempt): Promise<void> {
+export async function recordMembership(
+  risks: readonly Risk[],
+  before: QuorumStatus | undefined,
+  attempt: GuardedAttempt,
+): Promise<void> {
   const { safety, where, connectionOptions } = attempt;
   const { guard, clock } = safety.deps;
   const touched = touchesOf(risks, [], attempt).flatMap(({ hosts }) => hosts);
@@ -224,7 +229,7 @@ export async function recordMembership(risks: readonly Risk[], attempt: GuardedA
       limitMs: LIMITS.effect.ms,
       read: () => guard.membership(probe, access),
       // No other change may start until a restarted member is back.
-      isSettled: now => !known || !isSingleRestart(risks) || isAsHealthyAs(known.view, now) || probe.signal.aborted,
+      isSettled: now => !before || !isSingleRestart(risks) || isAsHealthyAs(before, now) || probe.signal.aborted,
       suspect: touched[0],
       progress: connectionOptions.progress,
     });
