@@ -26,7 +26,7 @@ const BUDGETS: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   'raise-quota': { commands: 485, cmsh: 40, passes: 2 },
   'remove-member': { commands: 240, cmsh: 10, passes: 7 },
   'renew-certificate': { commands: 310, cmsh: 4, passes: 2 },
-  'replace-failed-member': { commands: 455, cmsh: 20, passes: 7 },
+  'replace-failed-member': { commands: 455, cmsh: 21, passes: 7 },
   'replace-online-member': { commands: 710, cmsh: 68, passes: 8 },
   'restart-api-server': { commands: 55, cmsh: 3, passes: 0 },
   'restore-cluster': { commands: 880, cmsh: 27, passes: 9 },

@@ -95,7 +95,7 @@ const returns = Type.Object({
   answering: stringList('For `restore-cluster`: the nodes of old and new members that answer.'),
   silent: stringList('For `restore-cluster`: those that do not.'),
   shut_down: stringList('The nodes that `shut-down-member` has switched off, and whose members are not back.'),
-  booting: stringList("For `start-member`: those of `nodes` that are in their platform's installer."),
+  booting: stringList("For a repair of one member: the nodes of members that are in their platform's installer."),
   etcd_cluster: Type.String({ description: 'The name of the cluster.' }),
   platform: Type.String({ description: 'What starts and stops the members, such as `bcm`.' }),
   has_head_node: Type.Boolean({ description: 'True if a head node controls the cluster.' }),
@@ -113,6 +113,8 @@ const returns = Type.Object({
 });
 
 type Params = Static<typeof params>;
+
+const REPAIRS: readonly string[] = ['start-member', 'remove-member', 'replace-failed-member'];
 
 export const etcdPreconditions = observe<typeof params, typeof returns>({
   name: 'etcd_preconditions',
@@ -168,7 +170,6 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
     const status = await readMembers(probe, given.of, via);
     if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
     const downNodes = status.members.flatMap(({ node, health }) => (health === 'unhealthy' && node) || []);
-    const isAway = (node: string): boolean => !status.healthy_voter_nodes.includes(node);
     const bootIds = (await askNodes?.(status.member_nodes, downNodes)) ?? {};
     const situation: StartingState = {
       ...(await withNodesRead(probe, given, situationOf(status, site), via)),
@@ -201,8 +202,8 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       boot_id: bootIds[given.node] ?? '',
       answering: answeringNodes(bootIds),
       silent: Object.keys(bootIds).filter(node => bootIds[node] === ''),
-      shut_down: shutdowns.map(({ node }) => node).filter(isAway),
-      booting: given.of === 'start-member' ? await nodesInInstaller(probe, given.nodes.filter(isAway)) : [],
+      shut_down: shutdowns.map(({ node }) => node).filter(node => !status.healthy_voter_nodes.includes(node)),
+      booting: REPAIRS.includes(given.of) ? await nodesInInstaller(probe, downNodes) : [],
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,

@@ -107,6 +107,17 @@ describe('start-member', () => {
   });
 });
 
+test.each([
+  ['remove-member', {}],
+  ['replace-failed-member', { replacement: 'node004' }],
+])('%s treats a node in maintenance mode like one that does not answer', async (playbook, inputs) => {
+  const cluster = await bootIn('MAIN');
+  expect(said(await runOn(cluster, playbook, { node: NODE, ...inputs }))).toBe('');
+  await cluster.cmsh(`device; use ${NODE}; power reset`);
+  await cluster.pass(120);
+  expect(cluster.machine(NODE).server).toBeUndefined();
+});
+
 describe('status', () => {
   test('leads from the question of the installer to a member that has kept its disk', async () => {
     const cluster = await bootIn('FULL');
