@@ -1,7 +1,7 @@
 // Endings that must name what was done, and offer only what helps.
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { memoryCluster } from '../../../src/memory-cluster/cluster.ts';
 import { connect } from '../../../src/memory-cluster/connection.ts';
@@ -56,7 +56,7 @@ describe('a file of tasks that cannot be loaded', () => {
 
   test('is only a doubt if an earlier task writes it', async () => {
     const cluster = await three();
-    cluster.machine('node003').disk.write(broken, '');
+    cluster.machine('node003').disk.makeDirectory(dirname(broken));
     const run = await runOn(cluster, including(`copy: { dest: ${broken}, content: '[]' }`));
     expect([run.outcome, changesOf(run).length]).toEqual(['failed', 1]);
   });
