@@ -69,7 +69,7 @@ const SHUTDOWN = { kind: 'shutdown', what: 'a shutdown that has begun', ageMs: 0
 /** The stop of any service counts, because etcd may depend on it in a way that systemd does not know. */
 function queuedJobs({ text }: Section): readonly ComingRestart[] {
   if (/ shutdown\.target +start/.test(text)) return [{ ...SHUTDOWN, reboots: /(reboot|kexec)\.target/.test(text) }];
-  const jobs = text.matchAll(/(\S+\.service) +(stop|restart|try-restart) /g);
+  const jobs = text.matchAll(/ (\S+\.service) +(stop|restart|try-restart) /g);
   return [...jobs].map(([, unit, type]) => ({ kind: 'job', what: `the ${type} of ${unit}`, ageMs: 0, reboots: false }));
 }
 

@@ -132,6 +132,14 @@ export const RISK_SCENES: Readonly<Record<keyof typeof risks, readonly Scene[] |
       playbook: service('node002', 'started'),
     },
   ],
+  'backup-not-kept': [
+    {
+      name: 'snapshot into a folder that a boot deletes',
+      site: BCM,
+      playbook: 'snapshot',
+      inputs: { backup_dir: '/srv/etcd' },
+    },
+  ],
   unseen: [
     { name: 'stop of an etcd of another cluster', prepare: startRival, playbook: service('node004', 'stopped') },
     {
