@@ -27,7 +27,7 @@ import { type ClusterStatus, NO_MEMBERS, readStatus, statusProperties } from '..
 import { recordSchema } from '../etcd/restore/restore-record.ts';
 import { requireFilesInPlace } from './deleted-files.ts';
 import { findRefusal } from './find-refusal.ts';
-import { answeringNodes, findHostsToRead, nodesInInstaller } from './hosts-to-read.ts';
+import { answeringNodes, findHostsToRead } from './hosts-to-read.ts';
 import { requireNoOlderData } from './older-data.ts';
 import { withNodesRead } from './read-nodes.ts';
 import { requireCopyPlace } from './require-copy-place.ts';
@@ -114,8 +114,6 @@ const returns = Type.Object({
 
 type Params = Static<typeof params>;
 
-const REPAIRS: readonly string[] = ['start-member', 'remove-member', 'replace-failed-member'];
-
 export const etcdPreconditions = observe<typeof params, typeof returns>({
   name: 'etcd_preconditions',
   foresees: true, // Also runs in check mode after skipped changes.
@@ -166,15 +164,20 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
           ],
         },
       );
-    const { askNodes, via } = await findHostsToRead(given.of, given, probe, site);
+    const { askNodes, findBooting, via } = await findHostsToRead(given.of, given, probe, site);
     const status = await readMembers(probe, given.of, via);
     if (!takesAnyData(given.of)) await requireNoOlderData(probe, status);
     const downNodes = status.members.flatMap(({ node, health }) => (health === 'unhealthy' && node) || []);
-    const bootIds = (await askNodes?.(status.member_nodes, downNodes)) ?? {};
+    const [withNodes, hashes, bootIds = {}, booting = []] = await Promise.all([
+      withNodesRead(probe, given, situationOf(status, site), via),
+      status.quorum_status.healthy > 1 ? compareVoters(probe, given) : undefined,
+      askNodes?.(status.member_nodes, downNodes),
+      findBooting?.(downNodes),
+    ]);
     const situation: StartingState = {
-      ...(await withNodesRead(probe, given, situationOf(status, site), via)),
+      ...withNodes,
       bootIds,
-      hashes: status.quorum_status.healthy > 1 ? await compareVoters(probe, given) : undefined,
+      hashes,
       isRepeated: given.repeated,
       startableNodes: given.startable ? [given.node] : [],
       ...storedData(given),
@@ -203,7 +206,7 @@ export const etcdPreconditions = observe<typeof params, typeof returns>({
       answering: answeringNodes(bootIds),
       silent: Object.keys(bootIds).filter(node => bootIds[node] === ''),
       shut_down: shutdowns.map(({ node }) => node).filter(node => !status.healthy_voter_nodes.includes(node)),
-      booting: REPAIRS.includes(given.of) ? await nodesInInstaller(probe, downNodes) : [],
+      booting,
       etcd_cluster: probe.cluster.name,
       platform: site.platform,
       steps,

@@ -7,6 +7,7 @@ import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/
 import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
 import { findInstaller } from '../../host/boot.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
+import { readAhead } from '../../platforms/bcm/client/cmsh.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import { readServingHistories } from './serving-histories.ts';
 import type { SiteParameter } from './situation.ts';
@@ -20,6 +21,8 @@ export interface HostsToRead {
    * been read, with the nodes of its members.
    */
   readonly askNodes?: (memberNodes: readonly string[], downNodes: readonly string[]) => Promise<BootIds>;
+  /** For a repair: returns the nodes of the members that are down because they are in their platform's installer. */
+  readonly findBooting?: (downNodes: readonly string[]) => Promise<string[]>;
   /** The hosts through which the cluster is read. The inventory may not list those of members that are stopped. */
   readonly via?: readonly string[];
 }
@@ -54,13 +57,21 @@ const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = asy
 };
 
 const finders = {
-  'replace-failed-member': ({ node, replacement }, probe) => ({
-    askNodes(memberNodes, downNodes) {
-      // If the named member is healthy, the refusal says what the one that is down needs.
-      const meant = memberNodes.includes(node) && !downNodes.includes(node) ? downNodes : [];
-      return readBootIds(probe, [...new Set([replacement || node, ...meant])]);
-    },
-  }),
+  'replace-failed-member'({ node, replacement }, probe) {
+    // BCM is asked about both nodes in one call, while the cluster is read.
+    const ofTarget = readBootIds(probe, [replacement || node]);
+    const booting = nodesInInstaller(probe, probe.group('all').includes(node) ? [node] : []);
+    readAhead(ofTarget, booting);
+    return {
+      async askNodes(memberNodes, downNodes) {
+        // If the named member is healthy, the refusal says what the one that is down needs.
+        const meant = memberNodes.includes(node) && !downNodes.includes(node) ? downNodes : [];
+        return { ...(await ofTarget), ...(await readBootIds(probe, meant)) };
+      },
+      findBooting: () => booting,
+    };
+  },
+  'remove-member': (_given, probe) => ({ findBooting: downNodes => nodesInInstaller(probe, downNodes) }),
   'replace-online-member': ({ node }, probe) => ({ askNodes: () => readBootIds(probe, [node]) }),
   'restore-cluster': forRestore,
   async snapshot(_given, probe) {
@@ -68,8 +79,10 @@ const finders = {
     return history ? { via: history.cluster.servingHosts } : {};
   },
   'start-cluster': ({ nodes }) => ({ via: nodes }),
-  'start-member': ({ nodes }, _probe, site) =>
-    nodes.every(node => site.nodes.includes(node)) ? {} : { via: [...new Set([...site.nodes, ...nodes])] },
+  'start-member': ({ nodes }, probe, site) => ({
+    ...(nodes.every(node => site.nodes.includes(node)) ? {} : { via: [...new Set([...site.nodes, ...nodes])] }),
+    findBooting: downNodes => nodesInInstaller(probe, downNodes),
+  }),
 } satisfies { readonly [Name in Procedure]?: Finder<ProcedureInputs<Name> & FormerNodes> };
 
 export async function findHostsToRead(
@@ -86,8 +99,11 @@ export async function readBootIds(probe: Probe, nodes: readonly string[]): Promi
   const read = async (node: string): Promise<string> => {
     try {
       const host = node === probe.name ? probe : probe.peer(node);
-      if (await findInstaller(host)) return '';
-      return new TextDecoder().decode(await host.readFile('/proc/sys/kernel/random/boot_id')).trim();
+      const [installer, id] = await Promise.all([
+        findInstaller(host),
+        host.readFile('/proc/sys/kernel/random/boot_id'),
+      ]);
+      return installer ? '' : new TextDecoder().decode(id).trim();
     } catch (error) {
       if (error instanceof Failure && ['unreachable', 'timed-out', 'answer-lost'].includes(error.code)) return '';
       throw error;
@@ -96,7 +112,7 @@ export async function readBootIds(probe: Probe, nodes: readonly string[]): Promi
   return Object.fromEntries(await Promise.all(nodes.map(async node => [node, await read(node)] as const)));
 }
 
-export async function nodesInInstaller(probe: Probe, nodes: readonly string[]): Promise<string[]> {
+async function nodesInInstaller(probe: Probe, nodes: readonly string[]): Promise<string[]> {
   const found = await Promise.all(nodes.map(node => findInstaller(otherHost(probe, node))));
   return nodes.filter((_, at) => found[at]);
 }

@@ -1,8 +1,10 @@
 // Finds the nodes that may hold unsaved data, and asks the platform whether a boot would delete these.
+import type { ExposureRisk } from '../../../core/guard.ts';
 import type { Probe } from '../../../core/host.ts';
 import { orNothing } from '../../../core/limits/or-nothing.ts';
 import { otherHost } from '../../../etcd/client/client.ts';
 import { listDatabases } from '../../../etcd/client/survey/databases.ts';
+import { findUnsavedData } from '../../../etcd/client/survey/unsaved-data.ts';
 import { isUnstartedVoter } from '../../../etcd/model/cluster.ts';
 import { losingHosts } from '../../../etcd/model/histories/decide.ts';
 import { mayHoldUnsavedData, servesOn, type UnsavedEvidence } from '../../../etcd/model/histories/unsaved.ts';
@@ -43,7 +45,8 @@ export async function readUnsavedData(
     node => suspects.includes(node) || (recorded.includes(node.name) && !servesOn(node.name, evidence.cluster)),
   );
   const emptied = await filterAsync(watched, node => isEmptied(node, probe));
-  const unsaved = watched.filter(node => !emptied.includes(node));
+  const withData = watched.filter(node => !emptied.includes(node));
+  const unsaved = await filterAsync(withData, async node => !(await hasOnlySavedDataAside(node, probe)));
   const withoutRole = unsaved.filter(({ role }) => role === null);
   // The history that the user has chosen may not serve yet.
   const isChosen = (node: NodeState): boolean =>
@@ -101,6 +104,13 @@ function hasDataOfMember({ name, report }: NodeState, { cluster, losingHosts = [
 async function isEmptied(node: NodeState, probe: Probe): Promise<boolean> {
   if (!hasEmptyDirectory(node)) return false;
   return (await orNothing(() => listDatabases(otherHost(probe, node.name))))?.length === 0;
+}
+
+/** Such a node has no member whose data could be compared with the cluster's, so it gets the look that the guard takes. */
+async function hasOnlySavedDataAside(node: NodeState, probe: Probe): Promise<boolean> {
+  if (!hasEmptyDirectory(node)) return false;
+  const risk = { kind: 'exposure', hosts: [node.name], deletedBy: 'a boot' } satisfies ExposureRisk;
+  return (await orNothing(() => findUnsavedData(risk, probe)))?.length === 0;
 }
 
 function hasEmptyDirectory(node: NodeState): boolean {
