@@ -2,10 +2,12 @@
 // based on their inputs.
 import { Failure } from '../../core/failure.ts';
 import type { Probe } from '../../core/host.ts';
+import { orNothing } from '../../core/limits/or-nothing.ts';
 import { otherHost } from '../../etcd/client/client.ts';
 import type { Procedure, ProcedureInputs } from '../../etcd/model/preconditions/procedures.ts';
 import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
 import { findInstaller } from '../../host/boot.ts';
+import { readCommand } from '../../host/read-command.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
 import { readAhead } from '../../platforms/bcm/client/cmsh.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
@@ -58,9 +60,11 @@ const forRestore: Finder<ProcedureInputs<'restore-cluster'> & FormerNodes> = asy
 
 const finders = {
   'replace-failed-member'({ node, replacement }, probe) {
-    // BCM is asked about both nodes in one call, while the cluster is read.
+    // BCM is asked while the cluster is read, and about the failed node only if that answers at all.
     const ofTarget = readBootIds(probe, [replacement || node]);
-    const booting = nodesInInstaller(probe, probe.group('all').includes(node) ? [node] : []);
+    const booting = orNothing(() => otherHost(probe, node).read(readCommand(['true']))).then(answer =>
+      nodesInInstaller(probe, answer ? [node] : []),
+    );
     readAhead(ofTarget, booting);
     return {
       async askNodes(memberNodes, downNodes) {
