@@ -37,8 +37,7 @@
     keep:
       description: >-
         How many of the newest scheduled snapshots to keep; the run asks before a lower number deletes any. Here 0
-        leaves the number as it is, and a new schedule then takes the `keep` of the site's defaults, or 28 if they
-        have none or 0
+        leaves the number as it is, and a new schedule takes the site's `keep`, or 28 if that is absent or 0
       type: integer
       minimum: 0
       default: 0

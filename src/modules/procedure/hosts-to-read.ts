@@ -9,7 +9,6 @@ import type { Inputs } from '../../etcd/model/preconditions/situation.ts';
 import { findInstaller } from '../../host/boot.ts';
 import { readCommand } from '../../host/read-command.ts';
 import { DEFAULT_DATA_DIRECTORY } from '../../host/shell-analysis/data-directory.ts';
-import { readAhead } from '../../platforms/bcm/client/cmsh.ts';
 import { hostsWithData } from '../etcd/restore/hosts-with-data.ts';
 import { readServingHistories } from './serving-histories.ts';
 import type { SiteParameter } from './situation.ts';
@@ -65,7 +64,8 @@ const finders = {
     const booting = orNothing(() => otherHost(probe, node).read(readCommand(['true']))).then(answer =>
       nodesInInstaller(probe, answer ? [node] : []),
     );
-    readAhead(ofTarget, booting);
+    // A failure surfaces when the answer is needed.
+    void Promise.allSettled([ofTarget, booting]);
     return {
       async askNodes(memberNodes, downNodes) {
         // If the named member is healthy, the refusal says what the one that is down needs.
