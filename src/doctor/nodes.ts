@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import type { Probe } from '../core/host.ts';
 import { readSettings } from '../etcd/client/read-settings.ts';
 import { readCopyPlace } from '../facts/copy-place.ts';
@@ -9,15 +10,20 @@ import { describeCluster } from '../platforms/describe.ts';
 import { directoriesOf } from '../platforms/registry.ts';
 import { type Assumption, onEachMember } from './assumption.ts';
 
-/** Prints the nearest existing directory of a path, and fails if the login may not write there. */
-const TEST_WRITABLE = 'd=$1; while [ ! -e "$d" ]; do d=$(dirname "$d"); done; echo "$d"; [ -d "$d" ] && [ -w "$d" ]';
+const passes = async (host: Probe, test: '-e' | '-w', path: string): Promise<boolean> =>
+  (await host.read(readCommand(['test', test, path]))).code === 0;
+
+async function nearestExisting(host: Probe, path: string): Promise<string> {
+  const parent = posix.dirname(path);
+  return parent === path || (await passes(host, '-e', path)) ? path : await nearestExisting(host, parent);
+}
 
 /** Returns the reason why a member's snapshot in this directory would fail, or be lost. */
 async function whyUnfit(host: Probe, directory: string): Promise<string | undefined> {
   const { unmounted } = await readCopyPlace(host, { directory, sources: [], snapshot: { directory, bytes: 0 } });
   if (unmounted !== undefined) return `${unmounted} is not mounted`;
-  const { code, stdout } = await host.read(readCommand(['sh', '-c', TEST_WRITABLE, 'sh', directory]));
-  if (code !== 0) return `root may not write into ${stdout.trim()}, as with a read-only mount or root_squash`;
+  const place = await nearestExisting(host, directory);
+  if (!(await passes(host, '-w', place))) return `root may not write into ${place}, as on a read-only mount`;
   const threat = await host.platform.provisioner?.whyMayDelete(host, `${directory}/`);
   return threat && `a boot may delete it, because ${threat}`;
 }

@@ -65,6 +65,7 @@ const test: Program = ([operator, path = ''], { machine }) => {
   if (path.startsWith('/proc/')) return succeedsIf([...machine.pids.values()].some(pid => path === `/proc/${pid}`));
   if (operator === '-f') return succeedsIf(entry !== undefined && entry.kind !== 'directory');
   if (operator === '-d') return succeedsIf(entry?.kind === 'directory');
+  if (operator === '-w') return succeedsIf(entry !== undefined && !machine.disk.isSquashed(path));
   return ['-e', '-s', '-x'].includes(operator ?? '') ? succeedsIf(entry !== undefined) : unknown('operator');
 };
 
